@@ -24,19 +24,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -122,8 +127,8 @@ class RaftLogTest {
   private final Map<String, InetSocketAddress> addresses = new TreeMap<>();
   private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
   private final Map<String, Remembering> replicas = new TreeMap<>();
-  private final Map<String, RaftLog> logs = new TreeMap<>();
-  private final List<Throwable> failures = new ArrayList<>();
+  private final Map<String, RaftLog> logs = new ConcurrentSkipListMap<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final Map<String, TestLinks> links = new TreeMap<>();
   private Duration election = ELECTION;
   private volatile String stuck = ""; // the node that applies nothing
@@ -183,11 +188,53 @@ class RaftLogTest {
         .forEach(CompletableFuture::join);
   }
 
-  private static void await(BooleanSupplier condition) {
+  private void await(BooleanSupplier condition) {
+    awaitValue(() -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
+  }
+
+  private <T> T awaitValue(Supplier<Optional<T>> query) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).isLessThan(end);
+    while (true) {
+      Optional<T> value = query.get();
+      if (value.isPresent()) {
+        return value.get();
+      }
+      if (System.nanoTime() > end) {
+        throw new AssertionError("Timed out. " + describeNodes());
+      }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+    }
+  }
+
+  private String describeNodes() {
+    return "Transport: %s, failures: %s%n%s"
+        .formatted(
+            links("n1").older.isEmpty() ? "links" : "gRPC",
+            failures,
+            logs.entrySet().stream()
+                .map(log -> log.getKey() + ": " + describe(log.getValue()))
+                .collect(Collectors.joining("\n")));
+  }
+
+  /// Takes no lock of Ratis, so that it also works in a deadlock.
+  private static String describe(RaftLog log) {
+    RaftServer.Division division = division(log);
+    return "%s, %s, closed=%s, flushed=%d, %s"
+        .formatted(
+            division.getInfo().getCurrentRole(),
+            division.getInfo().getLifeCycleState(),
+            log.hasClosed(),
+            division.getRaftLog().getFlushIndex(),
+            log.status());
+  }
+
+  private static RaftServer.Division division(RaftLog log) {
+    try {
+      var field = RaftLog.class.getDeclaredField("division");
+      field.setAccessible(true);
+      return (RaftServer.Division) field.get(log);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
     }
   }
 
@@ -214,33 +261,36 @@ class RaftLogTest {
           logs.clear();
           nodes.forEach(node -> open(node, founders));
           long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
-          await(() -> agreeOnLeader() || System.nanoTime() > end);
-          return agreeOnLeader();
+          await(() -> agreedLeader().isPresent() || System.nanoTime() > end);
+          return agreedLeader().isPresent();
         });
   }
 
-  private boolean agreeOnLeader() {
-    return logs.values().stream().map(RaftLog::leader).distinct().count() == 1
-        && logs.containsKey(String.valueOf(logs.values().iterator().next().leader()));
+  /// Reads each node once, because the leader can change at any time.
+  private Optional<String> agreedLeader() {
+    List<String> named =
+        logs.values().stream().map(log -> String.valueOf(log.leader())).distinct().toList();
+    return Optional.of(named.getFirst())
+        .filter(node -> named.size() == 1 && logs.containsKey(node));
   }
 
   /// @return who leads, as all nodes that are up agree
   private String leader() {
-    await(this::agreeOnLeader);
-    String leader = logs.values().iterator().next().leader();
-    return Objects.requireNonNull(leader);
+    return awaitValue(this::agreedLeader);
   }
 
   /// Proposes until the entry has come out, as whoever uses the log must.
   private void add(String entry) {
     byte[] bytes = entry.getBytes(StandardCharsets.UTF_8);
     String some = logs.keySet().iterator().next();
-    while (!entries(some).contains(entry)) {
-      assertThat(log(some).hasClosed()).as("the log of %s has closed itself", some).isFalse();
-      log(leader()).propose(bytes);
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
-      await(() -> entries(some).contains(entry) || System.nanoTime() > end);
-    }
+    await(
+        () -> {
+          assertThat(log(some).hasClosed()).as(this::describeNodes).isFalse();
+          log(leader()).propose(bytes);
+          long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+          await(() -> entries(some).contains(entry) || System.nanoTime() > end);
+          return entries(some).contains(entry);
+        });
   }
 
   private void useGrpc(boolean isUsed) {
@@ -252,9 +302,7 @@ class RaftLogTest {
   void a_closed_log_that_steps_down_starts_no_thread() throws ReflectiveOperationException {
     add("a");
     RaftLog log = log(leader());
-    var field = RaftLog.class.getDeclaredField("division");
-    field.setAccessible(true);
-    var division = (RaftServer.Division) field.get(log);
+    RaftServer.Division division = division(log);
     var stepDown =
         division
             .getClass()
@@ -416,35 +464,57 @@ class RaftLogTest {
     useGrpc(isOlder);
     add("a");
     add("b");
-    String leader = leader();
-    String lost = leader.equals("n3") ? "n2" : "n3";
+    String lost = leader().equals("n3") ? "n2" : "n3";
     List<String> others = ALL.stream().filter(node -> !node.equals(lost)).toList();
     log(lost).close();
     logs.remove(lost);
     checkpoints.remove(lost);
     add("c");
-    log(leader).requestCheckpoint();
-    await(() -> checkpoints.containsKey(leader));
+    for (String node : others) { // either can be the leader when the lost node joins
+      await(() -> entries(node).contains("c"));
+      log(node).requestCheckpoint();
+      await(() -> checkpoints.containsKey(node));
+    }
 
-    log(leader).setMembers(others);
+    setMembers(others.toArray(String[]::new));
     openEmptied(lost);
-    RaftLog leading = log(leader);
-    var joined = CompletableFuture.runAsync(() -> leading.setMembers(ALL));
-    await(() -> checkpoints.containsKey(lost));
+    var joined =
+        CompletableFuture.runAsync(
+            () -> setMembers("n1", "n2", "n3"), task -> new Thread(task).start());
+    awaitWhileJoining(lost, () -> checkpoints.containsKey(lost));
     log(lost).close();
     openEmptied(lost); // continues after the checkpoint
-    assertThat(joined).succeedsWithin(Duration.ofSeconds(60));
+    awaitWhileJoining(lost, () -> joined.isDone() && isCaughtUpVoter(lost));
+    assertThat(joined).isCompleted();
     add("d");
     await(() -> entries(lost).contains("d"));
 
     assertThat(entries(lost).stream().distinct()).containsExactly("a", "b", "c", "d");
+    String leader = leader();
     assertThat(log(leader).status().voters()).containsExactlyInAnyOrderElementsOf(ALL);
 
-    // It takes part in elections: without its vote, there would be no leader now.
-    log(leader).close();
-    logs.remove(leader);
+    // It takes part in elections: it has won one, or there is no next leader without its vote.
+    stop(leader.equals(lost) ? others.getFirst() : leader);
     add("e");
     await(() -> entries(lost).contains("e"));
+  }
+
+  /// Ratis closes a log whose election timeout passes before it knows that it is a member. A node
+  /// that starts then reopens its log, and so does this method.
+  private void awaitWhileJoining(String node, BooleanSupplier condition) {
+    await(
+        () -> {
+          if (log(node).hasClosed()) {
+            log(node).close();
+            openEmptied(node);
+          }
+          return condition.getAsBoolean();
+        });
+  }
+
+  private boolean isCaughtUpVoter(String node) {
+    var status = log(node).status();
+    return status.voters().contains(node) && status.committed() >= log("n1").status().committed();
   }
 
   @Test
@@ -551,20 +621,29 @@ class RaftLogTest {
   }
 
   private boolean grants(String candidate, long term) throws IOException {
-    var request = RequestVoteRequestProto.newBuilder().setCandidateTerm(term);
+    return requestVote(candidate, term).getServerReply().getSuccess();
+  }
+
+  private RequestVoteReplyProto requestVote(String candidate, long term) throws IOException {
+    var request =
+        RequestVoteRequestProto.newBuilder()
+            .setServerRequest(headerFrom(candidate))
+            .setCandidateTerm(term);
     request.getCandidateLastEntryBuilder().setTerm(999).setIndex(999);
-    request
-        .getServerRequestBuilder()
-        .setRequestorId(RaftPeerId.valueOf(candidate).toByteString())
-        .setReplyId(RaftPeerId.valueOf("n1").toByteString())
-        .getRaftGroupIdBuilder()
-        .setId(RaftGroupId.valueOf(CLUSTER).toByteString());
     try (var line = links("n4").open("n1")) {
       line.send(Frame.VOTE.with(request.build()));
-      return Frame.read(line.receive(1_000, Duration.ofSeconds(60)), RequestVoteReplyProto.parser())
-          .getServerReply()
-          .getSuccess();
+      return Frame.read(
+          line.receive(1_000, Duration.ofSeconds(60)), RequestVoteReplyProto.parser());
     }
+  }
+
+  private static RaftRpcRequestProto headerFrom(String sender) {
+    var header =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(RaftPeerId.valueOf(sender).toByteString())
+            .setReplyId(RaftPeerId.valueOf("n1").toByteString());
+    header.getRaftGroupIdBuilder().setId(RaftGroupId.valueOf(CLUSTER).toByteString());
+    return header.build();
   }
 
   private void stop(String node) {
