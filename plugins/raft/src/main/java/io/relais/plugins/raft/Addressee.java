@@ -98,12 +98,24 @@ final class Addressee {
       throw new IOException("This node is stopping", e);
     }
     try {
-      CompletableFuture<AppendEntriesReplyProto> written = server.appendEntriesAsync(request);
+      CompletableFuture<AppendEntriesReplyProto> written =
+          server.appendEntriesAsync(withoutUncheckedCommit(request));
       voteFile.sync(division);
       return written.thenApply(reply -> checked(reply, request.getLeaderTerm(), division));
     } finally {
       appending.unlock();
     }
+  }
+
+  /// If a request names no previous entry, Ratis commits one entry more than the request contains.
+  /// That entry may come from a former leader, and could then never be replaced.
+  private static AppendEntriesRequestProto withoutUncheckedCommit(
+      AppendEntriesRequestProto request) {
+    if (request.hasPreviousLog()) {
+      return request;
+    }
+    long last = request.getEntriesCount() == 0 ? -1 : request.getEntriesList().getLast().getIndex();
+    return request.toBuilder().setLeaderCommit(Math.min(request.getLeaderCommit(), last)).build();
   }
 
   /// Ratis confirms entries at once if they come a second time, even if it is still writing them.

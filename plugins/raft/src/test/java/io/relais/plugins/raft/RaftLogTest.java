@@ -41,13 +41,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -383,6 +387,56 @@ class RaftLogTest {
     await(() -> ALL.stream().allMatch(node -> entries(node).contains("c")));
     for (String node : ALL) {
       assertThat(entries(node).stream().distinct()).containsExactly("a", "b", "c");
+    }
+  }
+
+  @Test
+  void a_heartbeat_does_not_commit_the_first_entry_of_a_former_leader() throws IOException {
+    ALL.forEach(this::stop);
+    folder = folder.resolve("diverged");
+    open("n1", ALL);
+    appendAtStart("n2", 1, -1, entry(1, 0, "uncommitted"));
+
+    appendAtStart("n3", 2, 0);
+    appendAtStart("n3", 2, 0, entry(2, 0, "a"));
+
+    await(() -> !entries("n1").isEmpty());
+    assertThat(entries("n1")).containsExactly("a");
+  }
+
+  @Test
+  void the_first_entries_do_not_commit_a_later_entry_of_a_former_leader() throws IOException {
+    ALL.forEach(this::stop);
+    folder = folder.resolve("diverged");
+    open("n1", ALL);
+    appendAtStart("n2", 1, -1, entry(1, 0, "a"), entry(1, 1, "uncommitted"));
+
+    appendAtStart("n3", 2, 1, entry(1, 0, "a"));
+
+    assertThat(log("n1").status().committed()).isZero();
+  }
+
+  private static LogEntryProto entry(long term, long index, String content) {
+    var entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index);
+    entry
+        .getStateMachineLogEntryBuilder()
+        .setClientId(ClientId.randomId().toByteString())
+        .setLogData(ByteString.copyFromUtf8(content));
+    return entry.build();
+  }
+
+  /// Sends n1 a request that names no previous entry, and waits for the response.
+  private void appendAtStart(String leader, long term, long committed, LogEntryProto... entries)
+      throws IOException {
+    var request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(headerFrom(leader))
+            .setLeaderTerm(term)
+            .setLeaderCommit(committed)
+            .addAllEntries(List.of(entries));
+    try (var line = links("n4").open("n1")) {
+      line.send(Frame.APPEND.with(request.build()));
+      line.receive(1_000, Duration.ofSeconds(60));
     }
   }
 
