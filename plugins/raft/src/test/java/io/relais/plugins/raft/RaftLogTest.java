@@ -295,6 +295,18 @@ class RaftLogTest {
           await(() -> entries(some).contains(entry) || System.nanoTime() > end);
           return entries(some).contains(entry);
         });
+    awaitFirstEntryOf(log(some).status().voters());
+  }
+
+  /// Ratis ignores the vote of a node with an empty log, because that node may have lost its data.
+  /// A real node copies the log before it becomes a voter, but the three founders of these tests
+  /// vote from the start. So a test must not stop one of them while another is still empty.
+  private void awaitFirstEntryOf(Set<String> voters) {
+    await(
+        () ->
+            voters.stream()
+                .filter(logs::containsKey)
+                .allMatch(node -> division(log(node)).getRaftLog().getFlushIndex() >= 0));
   }
 
   private void useGrpc(boolean isUsed) {
@@ -675,10 +687,6 @@ class RaftLogTest {
   }
 
   private boolean grants(String candidate, long term) throws IOException {
-    return requestVote(candidate, term).getServerReply().getSuccess();
-  }
-
-  private RequestVoteReplyProto requestVote(String candidate, long term) throws IOException {
     var request =
         RequestVoteRequestProto.newBuilder()
             .setServerRequest(headerFrom(candidate))
@@ -686,8 +694,9 @@ class RaftLogTest {
     request.getCandidateLastEntryBuilder().setTerm(999).setIndex(999);
     try (var line = links("n4").open("n1")) {
       line.send(Frame.VOTE.with(request.build()));
-      return Frame.read(
-          line.receive(1_000, Duration.ofSeconds(60)), RequestVoteReplyProto.parser());
+      return Frame.read(line.receive(1_000, Duration.ofSeconds(60)), RequestVoteReplyProto.parser())
+          .getServerReply()
+          .getSuccess();
     }
   }
 
