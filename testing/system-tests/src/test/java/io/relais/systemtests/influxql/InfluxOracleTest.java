@@ -1,0 +1,202 @@
+package io.relais.systemtests.influxql;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static io.relais.systemtests.telemetry.Asking.sql;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.cluster.ProcessCluster;
+import io.relais.systemtests.influxql.RandomQueries.Request;
+import io.relais.systemtests.influxql.SamplePoints.Field;
+import io.relais.systemtests.influxql.SamplePoints.Kind;
+import io.relais.systemtests.influxql.SamplePoints.Measurement;
+import io.relais.systemtests.influxql.SamplePoints.Point;
+import io.relais.testkit.InfluxProcess;
+import io.relais.testkit.MqttSocket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Gatherers;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/// InfluxDB and Relais store the same points, and must give the same results for random queries.
+/// `-Drelais.queries=N` sets the number of queries, and `-Drelais.differences=N` how many
+/// differences a failure lists.
+@Tag("servers")
+class InfluxOracleTest {
+  private static final long SEED = Long.getLong("relais.seed", 1);
+  private static final int QUERIES = Integer.getInteger("relais.queries", 2000);
+  private static final int LISTED_MAX = Integer.getInteger("relais.differences", 25);
+
+  private record Difference(Request request, String description) {}
+
+  /// Sends the same requests to either server.
+  private record Endpoint(Api api, String password) implements AutoCloseable {
+    Api.Answer query(Request request) {
+      String path =
+          "/query?db=relais" + (request.epoch().isEmpty() ? "" : "&epoch=" + request.epoch());
+      String form = "q=" + URLEncoder.encode(request.query(), UTF_8);
+      return request.isPost()
+          ? post(path, "application/x-www-form-urlencoded", form)
+          : api.send("GET", path + "&" + form, null, "Authorization", authorization());
+    }
+
+    Api.Answer post(String path, String type, String body) {
+      return api.send("POST", path, body, "Authorization", authorization(), "Content-Type", type);
+    }
+
+    private String authorization() {
+      return "Basic "
+          + Base64.getEncoder()
+              .encodeToString((InfluxProcess.USER + ":" + password).getBytes(UTF_8));
+    }
+
+    @Override
+    public void close() {
+      api.close();
+    }
+  }
+
+  private final SamplePoints points = new SamplePoints(SEED);
+
+  @Test
+  void random_queries_give_the_same_results_as_in_influxdb(@TempDir Path directory)
+      throws Exception {
+    Path data = directory.resolve("relais");
+    String[] settings = settings(data);
+
+    List<Difference> differences;
+    try (var relais = EmbeddedRelais.start(settings);
+        Endpoint actual = loadRelais(relais, settings);
+        var influx = new InfluxProcess(Files.createDirectory(directory.resolve("influx")));
+        Endpoint expected = loadInflux(influx)) {
+      differences = compare(expected, actual);
+    }
+
+    assertThat(differences).withFailMessage(() -> report(differences)).isEmpty();
+    assertThat(hasSummaries(data)).as("the dense measurement has summaries").isTrue();
+  }
+
+  private static String[] settings(Path data) {
+    List<String> settings = new ArrayList<>(List.of("store=disk", "data=" + data));
+    for (Measurement measurement : SamplePoints.MEASUREMENTS) {
+      String rule = "telemetry.rules." + measurement.name();
+      settings.add(rule + ".filter=" + measurement.name());
+      settings.add(rule + ".retention=never");
+      for (int i = 0; i < measurement.fields().size(); i++) {
+        Field field = measurement.fields().get(i);
+        settings.add(rule + ".fields." + i + ".from=" + field.name());
+        if (field.kind() == Kind.INTEGER) {
+          settings.add(rule + ".fields." + i + ".type=integer");
+        }
+      }
+    }
+    return settings.toArray(String[]::new);
+  }
+
+  private Endpoint loadRelais(EmbeddedRelais relais, String[] settings) {
+    Api api = Api.ready(relais);
+    MqttSocket client = relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+    for (Measurement measurement : SamplePoints.MEASUREMENTS) {
+      batches(measurement).forEach(batch -> client.publish(measurement.name(), batch, 1));
+      String count = "SELECT count(*) FROM \"" + measurement.name() + "\"";
+      soon(() -> assertThat(sql(api, count)).isEqualTo("[[%d]]", points.of(measurement).size()));
+    }
+    String key =
+        api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}"))
+            .is(201)
+            .text("key");
+    // After a start, the history makes its summaries without the usual pause.
+    relais.restart(settings);
+    return new Endpoint(Api.at(relais.api(), null), key);
+  }
+
+  private Endpoint loadInflux(InfluxProcess influx) throws IOException, InterruptedException {
+    // InfluxDB applies SLIMIT and expands wildcards per shard, so all points go into one shard.
+    influx.query("", "CREATE DATABASE relais WITH SHARD DURATION 5200w NAME autogen");
+    var address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), URI.create(influx.url()).getPort());
+    var endpoint = new Endpoint(Api.at(address, null), InfluxProcess.PASSWORD);
+    for (Measurement measurement : SamplePoints.MEASUREMENTS) {
+      batches(measurement)
+          .forEach(batch -> endpoint.post("/write?db=relais", "text/plain", batch).is(204));
+    }
+    // The shard stays, and SHOW RETENTION POLICIES gives the default duration.
+    influx.query("", "ALTER RETENTION POLICY autogen ON relais SHARD DURATION 1w");
+    return endpoint;
+  }
+
+  private List<String> batches(Measurement measurement) {
+    return points.of(measurement).stream()
+        .map(Point::line)
+        .gather(Gatherers.windowFixed(1000))
+        .map(lines -> String.join("\n", lines))
+        .toList();
+  }
+
+  private List<Difference> compare(Endpoint influx, Endpoint relais) {
+    var queries = new RandomQueries(points, SEED);
+    List<Difference> differences = new ArrayList<>();
+    int withRows = 0;
+    for (int i = 0; i < QUERIES; i++) {
+      Request request = queries.next();
+      JsonNode expected = influx.query(request).content();
+      assertThat(expected.findValues("error")).as("InfluxDB's errors for %s", request).isEmpty();
+      withRows += expected.findPath("values").isEmpty() ? 0 : 1;
+      Api.Answer actual = relais.query(request);
+      if (actual.status() == 200 && actual.json() != null) {
+        ResponseComparison.firstDifference(expected, actual.content())
+            .ifPresent(description -> differences.add(new Difference(request, description)));
+      } else {
+        differences.add(
+            new Difference(
+                request, "Relais: %d %.200s".formatted(actual.status(), actual.body().strip())));
+      }
+    }
+    assertThat(withRows).as("queries with rows").isGreaterThanOrEqualTo(QUERIES * 2 / 3);
+    return differences;
+  }
+
+  private static String report(List<Difference> differences) {
+    return "%d of %d queries differ with seed %d. The shortest:\n"
+            .formatted(differences.size(), QUERIES, SEED)
+        + differences.stream()
+            .sorted(Comparator.comparingInt(difference -> difference.request().query().length()))
+            .limit(LISTED_MAX)
+            .map(
+                difference ->
+                    "%s  [epoch=%s]\n    %s"
+                        .formatted(
+                            difference.request().query(),
+                            difference.request().epoch(),
+                            difference.description()))
+            .collect(joining("\n"));
+  }
+
+  /// The API does not show summaries, so this reads the file of the stopped node.
+  private static boolean hasSummaries(Path data) throws SQLException {
+    try (var history =
+            DriverManager.getConnection("jdbc:duckdb:" + data.resolve("history/history.duckdb"));
+        var statement = history.createStatement();
+        var spans = statement.executeQuery("SELECT 1 FROM relais.spans WHERE bucket_millis > 0")) {
+      return spans.next();
+    }
+  }
+}
