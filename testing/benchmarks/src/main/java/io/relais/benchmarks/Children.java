@@ -17,6 +17,7 @@ final class Children {
 
   private final Set<Process> alive = new LinkedHashSet<>();
   private final Set<Path> stores = new LinkedHashSet<>();
+  private final Set<Path> keptDirectories = new LinkedHashSet<>();
   private boolean ending;
 
   private Children() {}
@@ -38,7 +39,14 @@ final class Children {
 
   /// A directory that is deleted at the end of the run, if it is there then.
   synchronized void storeIn(Path directory) {
-    stores.add(directory);
+    if (keptDirectories.stream().noneMatch(directory::startsWith)) {
+      stores.add(directory);
+    }
+  }
+
+  /// Later calls of [#storeIn] ignore everything below this directory.
+  synchronized void keep(Path directory) {
+    keptDirectories.add(directory);
   }
 
   /// Whether the whole run is coming to its end, which makes the death of a child no failure of it.
