@@ -67,10 +67,6 @@ final class DeviceHistory implements Worker.Task {
     this.recorder = recorder;
   }
 
-  void keep(@Nullable Call call, Announced device) {
-    keep(call, device, List.of());
-  }
-
   /// @param sinks are added to the destinations of the device's rules
   synchronized void keep(@Nullable Call call, Announced device, List<String> sinks) {
     destinations.check("sink", sinks);
@@ -79,10 +75,6 @@ final class DeviceHistory implements Worker.Task {
     if (!sinks.isEmpty()) {
       destinations.add(call, device, sinks);
     }
-  }
-
-  void keepBelow(@Nullable List<String> filters) {
-    keepBelow(null, filters, null);
   }
 
   /// @param sinks null: the choice of sinks does not change

@@ -79,7 +79,7 @@ class DeviceControlsTest {
         homeassistant/switch/a/config {"name": "A", "cmd_t": "set", "stat_t": "lamp"}
         lamp ON""";
     home.retain(config);
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
     var tile =
         new Board.Tile(
             Board.Kind.VALUE,

@@ -22,7 +22,7 @@ class DeviceHistoryTest {
 
   @Test
   void devices_to_come_are_recorded_only_below_the_filters_and_only_by_the_leader() {
-    home.history.keepBelow(List.of("home/#"));
+    home.history.keepBelow(null, List.of("home/#"), null);
     home.store.leads = false;
     announce("d", "a", "home/a", "value");
     announce("d", "b", "secret/b", "value");
@@ -41,7 +41,7 @@ class DeviceHistoryTest {
     announce("d", "a", "home/a", "value");
     int wakesBefore = home.wakes;
 
-    home.history.keepBelow(List.of("home/#"));
+    home.history.keepBelow(null, List.of("home/#"), null);
 
     assertThat(home.wakes).isGreaterThan(wakesBefore);
   }
@@ -49,8 +49,8 @@ class DeviceHistoryTest {
   @Test
   void ignoring_ends_only_the_rules_that_nobody_has_asked_for() {
     announce("mine", "a", "m", "value");
-    home.history.keep(null, home.announced());
-    home.history.keepBelow(List.of("#"));
+    home.history.keep(null, home.announced(), List.of());
+    home.history.keepBelow(null, List.of("#"), null);
     announce("tyre", "a", "t", "value");
     assertThat(home.rules).containsOnlyKeys("mine", "tyre");
 
@@ -64,7 +64,7 @@ class DeviceHistoryTest {
     home.store.format = 3;
     announce("d", "a", "d/one", "value_json.a / 10");
     announce("d", "b", "d/two", "value | int + 1");
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
     home.retain("d/one {\"a\": 10}");
     assertThat(requireNonNull(home.rules.get("d")).fields())
         .singleElement()
@@ -72,7 +72,7 @@ class DeviceHistoryTest {
     assertThat(home.stored).isEqualTo(Map.of("d.a", 1.0));
     home.store.format = 4;
 
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
     home.retain("d/one {\"a\": 20}\nd/two 2");
 
     assertThat(home.stored).isEqualTo(Map.of("d.a", 2.0, "d.b", 3.0));
@@ -83,11 +83,11 @@ class DeviceHistoryTest {
   void another_template_or_topic_is_marked_until_the_rule_follows(
       String topic, String expression, double value) {
     announce("d", "a", "old", "value");
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
     announce("d", "a", topic, expression);
     assertThat(home.device().detached()).isTrue();
 
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
     home.retain(topic + " 2");
 
     assertThat(home.device().detached()).isFalse();
@@ -100,7 +100,7 @@ class DeviceHistoryTest {
     announce("d", "b", "x/a/+", "value");
     announce("d", "c", "x/{c}", "value");
 
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
 
     assertThat(NamedFilter.of(requireNonNull(home.rules.get("d"))).topicFilters())
         .containsExactly("x/+/+", "x/{c}");

@@ -60,7 +60,7 @@ class DeviceOwnershipTest {
     announce("a", "z/a", "t");
     announce("b", "z/b", "t");
     announce("c", "z/b", "h");
-    home.history.keep(null, device("a"));
+    home.history.keep(null, device("a"), List.of());
     addRule("all", "{'filter': 'z/{id}'}");
     addRule("other", "{'filter': 'y/#'}");
 
@@ -75,7 +75,7 @@ class DeviceOwnershipTest {
   @Test
   void a_withdrawal_ends_the_alarms_after_a_grace_period_and_an_announcement_resumes_them() {
     announce("a", "z/a", "t");
-    home.history.keep(null, device("a"));
+    home.history.keep(null, device("a"), List.of());
     withdraw("a");
     announce("a", "z/a", "t");
     home.pass(Duration.ofMinutes(1));
@@ -97,7 +97,7 @@ class DeviceOwnershipTest {
     announce("a", "z/a", "t");
     announce("b", "z/b", "t");
     for (String id : List.of("a", "b")) {
-      home.history.keep(null, device(id));
+      home.history.keep(null, device(id), List.of());
       home.ownership.change(device(id), new DeviceChange("Loft " + id, null, null));
     }
 
@@ -126,7 +126,7 @@ class DeviceOwnershipTest {
   @Test
   void a_leader_that_has_not_yet_seen_a_removal_does_not_resume_the_alarms() {
     announce("a", "z/a", "t");
-    home.history.keep(null, device("a"));
+    home.history.keep(null, device("a"), List.of());
 
     home.deviceAlarms.end(home.deviceAlarms.withdrawalsOf(List.of(device("a"))));
     home.pass(Duration.ofSeconds(1));
@@ -197,8 +197,8 @@ class DeviceOwnershipTest {
     announce("outside", "y/outside", "t");
     announce("declared", "z/declared", "t");
     home.history.keep(null, device("manual"), List.of("postgres"));
-    home.history.keep(null, device("outside"));
-    home.history.keepBelow(List.of("z/#"));
+    home.history.keep(null, device("outside"), List.of());
+    home.history.keepBelow(null, List.of("z/#"), null);
     home.editor.declared.add("declared");
 
     home.history.keepBelow(null, List.of("z/#"), List.of("influx"));
@@ -217,7 +217,7 @@ class DeviceOwnershipTest {
   void a_rule_that_already_sends_to_a_sink_never_gets_tags() {
     announce("a", "z/a", "t");
     announce("b", "z/b", "t");
-    home.history.keepBelow(List.of("z/#"));
+    home.history.keepBelow(null, List.of("z/#"), null);
     Rule sending = requireNonNull(home.rules.get("a"));
     home.editor.setDestinations(null, Map.of(sending, List.of("history", "postgres")));
     home.editor.sinkTags().clear(); // as before the upgrade

@@ -20,7 +20,7 @@ class DeviceStatesTest {
 
   @Test
   void a_recorded_probe_that_is_no_longer_announced_marks_its_device() {
-    home.history.keepBelow(List.of("#"));
+    home.history.keepBelow(null, List.of("#"), null);
     home.retain(
         """
         tasmota/discovery/AABBCCDDEEFF/config {"dn": "Fridge", "t": "f", "ft": "%prefix%/%topic%/", "tp": ["cmnd", "stat", "tele"]}
@@ -40,7 +40,7 @@ class DeviceStatesTest {
 
   @Test
   void a_message_that_calls_a_value_unavailable_does_not_store_it() {
-    home.history.keepBelow(List.of("#"));
+    home.history.keepBelow(null, List.of("#"), null);
     home.retain(
         """
         homeassistant/sensor/t/config {"dev": {"ids": "b"}, "name": "t", "unit_of_meas": "K", "stat_t": "b", "val_tpl": "{{ value_json.t if value_json.t is defined else 0 }}", "avty": [{"t": "b", "val_tpl": "{{ 'online' if value_json.t is defined else 'offline' }}"}]}

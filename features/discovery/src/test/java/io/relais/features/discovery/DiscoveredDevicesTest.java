@@ -203,7 +203,7 @@ class DiscoveredDevicesTest {
         """);
     home.rules.put("kuche", Rule.of("kuche", "other", Rule.HISTORY));
 
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
     home.retain("k/a/state 5\nk/b/state ON");
 
     assertThat(home.rules.values()).map(Rule::filter).containsExactly("other", "k/{field...}");
@@ -239,7 +239,7 @@ class DiscoveredDevicesTest {
   void strangers_push_out_no_used_device_and_each_listed_one_has_its_value_also_after_a_start() {
     announce("zz");
     devices();
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
     IntStream.range(0, 500).forEach(i -> announce("tyre" + i));
     devices();
 
@@ -276,7 +276,7 @@ class DiscoveredDevicesTest {
   void a_device_with_an_alarm_comes_first() {
     List.of("a", "z").forEach(this::announce);
     devices();
-    home.history.keepBelow(List.of("#"));
+    home.history.keepBelow(null, List.of("#"), null);
 
     home.alarms.add(
         new Alarm.Watch("Too warm", new StoredField("z", "t", List.of()), null, false, 0));

@@ -31,7 +31,7 @@ class FirmwaresTest {
   @ParameterizedTest
   @MethodSource("stories")
   void the_page_the_history_and_the_commands_are_right(String story) {
-    home.history.keepBelow(List.of("#"));
+    home.history.keepBelow(null, List.of("#"), null);
 
     for (String line : story.lines().skip(1).toList()) {
       String rest = line.substring(2);

@@ -112,11 +112,11 @@ class TenantDevicesTest {
   void the_history_of_a_device_in_a_tenant_is_like_that_of_one_outside(String messages) {
     var outside = new Home();
     outside.retain(messages);
-    outside.history.keep(null, outside.announced());
+    outside.history.keep(null, outside.announced(), List.of());
     setTenants("eu/acme/");
     retainIn("eu/acme/", messages);
 
-    home.history.keep(null, home.announced());
+    home.history.keep(null, home.announced(), List.of());
 
     assertThat(home.stored).isNotEmpty().isEqualTo(outside.stored);
     assertThat(home.rules.values()).allMatch(rule -> rule.filter().startsWith("eu/acme/"));
