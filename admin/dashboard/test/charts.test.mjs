@@ -1,5 +1,6 @@
 // How stored values become timelines, bars and lines, and how they are named.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { close, load } from "./load.mjs";
 
@@ -130,6 +131,17 @@ test("the device, the rule and the latest values decide how a field is drawn", (
   assert.equal(aggregate("charge", entity({ unit: "kWh", stateClass: "measurement" }), undefined, 5), "mean");
   assert.equal(aggregateFor(DOOR, "mean", false), "changes");
   assert.equal(hasOnlyStates(NUMBER, curves(0, 9, { a: { 1: 45, 2: 0 } })), false);
+});
+
+test("the History page draws a field like a chart tile", () => {
+  const cases = readFileSync(new URL("../../../features/telemetry/src/test/resources/chart-kinds.txt", import.meta.url), "utf8");
+
+  for (const line of cases.split("\n").filter((text) => /^\w/.test(text))) {
+    const [field, unit, stateClass, deviceClass, latest, expected] = line.split("|").map((cell) => cell.trim());
+    const subject = subjectOf(choice(field), entity({ unit, stateClass, deviceClass }), undefined, JSON.parse(latest));
+
+    assert.equal(aggregateFor(subject, "auto", false), expected, line);
+  }
 });
 
 test("bars follow local days and months, also when the clocks change", () => {

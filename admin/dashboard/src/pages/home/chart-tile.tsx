@@ -39,7 +39,7 @@ function contentOf({ tile, values: { curves, live } }: Props): { traces: Trace[]
     offlineSince: live?.status === "offline" && live.updatedAt ? Date.parse(live.updatedAt) : undefined,
   };
   const shown =
-    curves.find(({ aggregate }) => aggregate === "increase" && !deviceClass.endsWith("_storage")) ??
+    curves.find(({ aggregate }) => aggregate === "increase") ??
     curves.find((curve) => curve.aggregate === "changes" && hasOnlyStates(subject, curve)) ??
     curves[0];
   const traces = (shown ? tracesOf(subject, shown, null) : []).map((trace) => ({

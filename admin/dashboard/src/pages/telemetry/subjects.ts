@@ -73,7 +73,8 @@ export class DeviceIndex {
 
 /**
  * Uses what the device has announced, then the data rule, and then the latest value of each series. The history stores
- * booleans as 0 and 1, so these count as states unless they have a unit.
+ * booleans as 0 and 1, so these count as states unless they have a unit. Chart tiles have the same rules in
+ * `TileCurves.java`; both are tested with `chart-kinds.txt`.
  */
 export function subjectOf(
   choice: Choice,

@@ -61,10 +61,12 @@ public record BoardValues(Board board, List<Tile> tiles) {
   /// @param batteryLow see [DiscoveredDevice]
   /// @param removed whether the device is no longer announced. The names are then its last name and
   ///   that of the tile's field
+  /// @param stateClass see [DiscoveredDevice.Entity]
   public record Source(
       String deviceName,
       String entityName,
       List<String> nameTerms,
       boolean batteryLow,
-      boolean removed) {}
+      boolean removed,
+      @JsonInclude(NON_NULL) @Nullable String stateClass) {}
 }

@@ -213,7 +213,7 @@ record DeviceViews(
       String entityName = Entity.capitalized(field);
       return name == null
           ? null
-          : new BoardValues.Source(name, entityName, List.of(entityName), false, true);
+          : new BoardValues.Source(name, entityName, List.of(entityName), false, true, null);
     }
 
     /// A link gets a value only if the rule of its tile stores the same, so a discovery message
@@ -238,7 +238,12 @@ record DeviceViews(
           isCutOff ? null : instant(state.millis()),
           tile.entity() == null ? null : of(device, entity, state, found).control(),
           new BoardValues.Source(
-              summary.name, entity.name(), entity.nameTerms(), summary.isBatteryLow, false));
+              summary.name,
+              entity.name(),
+              entity.nameTerms(),
+              summary.isBatteryLow,
+              false,
+              entity.stateClass().isEmpty() ? null : entity.stateClass()));
     }
 
     private Summary summarize(Announced device) {

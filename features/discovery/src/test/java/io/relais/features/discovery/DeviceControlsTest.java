@@ -111,6 +111,6 @@ class DeviceControlsTest {
                 null,
                 null,
                 null,
-                new BoardValues.Source("A", "A", List.of(), false, false)));
+                new BoardValues.Source("A", "A", List.of(), false, false, null)));
   }
 }

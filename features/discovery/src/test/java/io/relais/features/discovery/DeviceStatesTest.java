@@ -136,7 +136,7 @@ class DeviceStatesTest {
 
     assertThat(home.device().batteryLow()).isEqualTo(isLow);
     assertThat(onWall.source())
-        .isEqualTo(new BoardValues.Source("Probe", "Power", List.of("Power"), isLow, false));
+        .isEqualTo(new BoardValues.Source("Probe", "Power", List.of("Power"), isLow, false, null));
   }
 
   @Test

@@ -99,7 +99,7 @@ final class BoardCurves {
       tiles.add(
           tile.measurement().isEmpty() || values.problem() != null
               ? OfTile.NONE
-              : query(tile, values.latest(), hasSparkline));
+              : query(tile, values, hasSparkline));
     }
     // A board that is slow to read is read less often.
     return new Recent(
@@ -131,7 +131,8 @@ final class BoardCurves {
         || !values.live().deviceClass().matches("brightness|position|speed");
   }
 
-  private OfTile query(Board.Tile tile, List<LatestValues> latest, boolean hasSparkline) {
+  private OfTile query(Board.Tile tile, BoardValues.Tile values, boolean hasSparkline) {
+    List<LatestValues> latest = values.latest();
     long now = clock.millis();
     long seconds = requireNonNullElse(tile.rangeSeconds(), DAY_SECONDS);
     try {
@@ -139,7 +140,7 @@ final class BoardCurves {
           Stream.concat(
                   aggregates(tile, latest).stream()
                       .map(aggregate -> curves(tile, aggregate, seconds, now)),
-                  TileCurves.additional(tile, BoardReader.tagsOf(tile), latest, now)
+                  TileCurves.additional(tile, BoardReader.tagsOf(tile), values, now)
                       .map(this::curves)
                       .stream())
               .toList(),

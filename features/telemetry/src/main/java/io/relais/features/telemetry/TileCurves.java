@@ -3,19 +3,24 @@ package io.relais.features.telemetry;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Board;
+import io.relais.api.BoardValues;
 import io.relais.api.LatestValues;
 import io.relais.rest.Times;
 import io.relais.telemetry.history.Query;
 import io.relais.telemetry.history.TagFilter;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Decides whether a chart tile shows a state or a meter, and so needs a further curve.
+/// Decides whether a chart tile shows a state or a meter, and so needs a further curve. The History
+/// page has the same rules in `subjects.ts`; both are tested with `chart-kinds.txt`.
 final class TileCurves {
-  private static final Set<String> METER_UNITS = Set.of("Wh", "kWh", "MWh", "kvarh", "m³");
+  private static final Pattern METER_UNITS = Pattern.compile("[kMG]?Wh|k?varh|m³|ft³|CCF");
+  private static final Pattern METER_FIELDS =
+      Pattern.compile("(?i)(^|[._])(energy([._]total)?|kwh)$");
   private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final long DAY_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -23,13 +28,16 @@ final class TileCurves {
 
   /// The changes of a state, or the consumption of a meter whose tile names no aggregate.
   static Optional<Query> additional(
-      Board.Tile tile, TagFilter tags, List<LatestValues> latest, long nowMillis) {
+      Board.Tile tile, TagFilter tags, BoardValues.Tile values, long nowMillis) {
+    List<LatestValues> latest = values.latest();
     if (tile.kind() != Board.Kind.CHART || latest.isEmpty()) {
       return Optional.empty();
     }
-    boolean isState = isState(tile, latest);
-    boolean isMeter =
-        tile.aggregate() == null && METER_UNITS.contains(requireNonNullElse(tile.unit(), ""));
+    BoardValues.Live live = values.live();
+    String deviceClass = live == null ? "" : live.deviceClass();
+    String stateClass = live == null || live.source() == null ? null : live.source().stateClass();
+    boolean isState = isState(tile, latest, deviceClass, stateClass);
+    boolean isMeter = tile.aggregate() == null && isMeter(tile, deviceClass, stateClass);
     if (!isState && !isMeter) {
       return Optional.empty();
     }
@@ -55,16 +63,34 @@ final class TileCurves {
     return rangeMillis <= 92 * DAY_MILLIS ? HOUR_MILLIS : DAY_MILLIS;
   }
 
-  /// The history stores booleans as 0 and 1, so these count as states unless they have a unit.
-  private static boolean isState(Board.Tile tile, List<LatestValues> latest) {
+  /// The history stores booleans as 0 and 1, so these count as states unless they have a unit or a
+  /// state class.
+  private static boolean isState(
+      Board.Tile tile, List<LatestValues> latest, String deviceClass, @Nullable String stateClass) {
     if (!requireNonNullElse(tile.aggregate(), "last").matches("last|mean")) {
       return false;
     }
     List<JsonNode> values =
         latest.stream().map(series -> series.values().getFirst().value()).toList();
     return !requireNonNullElse(tile.states(), List.of()).isEmpty()
-        || values.stream().allMatch(JsonNode::isString)
-        || (tile.unit() == null && values.stream().allMatch(TileCurves::isZeroOrOne));
+        || values.stream().anyMatch(JsonNode::isString)
+        || deviceClass.equals("enum")
+        || (tile.unit() == null
+            && stateClass == null
+            && values.stream().allMatch(TileCurves::isZeroOrOne));
+  }
+
+  private static boolean isMeter(Board.Tile tile, String deviceClass, @Nullable String stateClass) {
+    if (stateClass != null) {
+      return stateClass.startsWith("total");
+    }
+    // Tasmota reports the energy of the day before in kWh too.
+    if (deviceClass.endsWith("_storage") || tile.field().matches("(?i).*yesterday.*")) {
+      return false;
+    }
+    return tile.unit() == null
+        ? METER_FIELDS.matcher(tile.field()).find()
+        : METER_UNITS.matcher(tile.unit()).matches();
   }
 
   private static boolean isZeroOrOne(JsonNode value) {

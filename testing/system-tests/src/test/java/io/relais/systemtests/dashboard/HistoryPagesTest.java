@@ -88,9 +88,12 @@ class HistoryPagesTest {
       assertThat(states).hasText(new String[] {"Closed", "Open"});
       String tile =
           "{'kind': 'chart', 'title': 'Door', 'measurement': 'front-door', 'field': 'door'}";
-      api.put("/api/v1/boards/Hall", Api.json("{'tiles': [" + tile + "]}")).is(204);
+      String gauge =
+          "{'kind': 'chart', 'title': 'Rain', 'measurement': 'roof-gauge', 'field': 'rain'}";
+      api.put("/api/v1/boards/Hall", Api.json("{'tiles': [" + tile + ", " + gauge + "]}")).is(204);
       visitor.turn("/boards/Hall");
       assertThat(states).hasText(new String[] {"Closed", "Open"});
+      assertThat(page.locator(".chart-key strong")).hasText(new String[] {"Closed", "5"});
     }
   }
 
