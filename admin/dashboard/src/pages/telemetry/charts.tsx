@@ -29,6 +29,7 @@ import {
   keyOf,
   LENGTHS,
   LINES_MAX,
+  localZone,
   queryOf,
   type Range,
   scaled,
@@ -233,12 +234,18 @@ function ChartCard({
   const measurement = measurementOf(chart);
   const setChoices = (next: readonly Choice[]) => onChange({ charts: charts.with(index, chartOf(next)) });
   const change = (part: Partial<Choice>) => setChoices([{ ...choices[0]!, ...part }]);
-  const download = useAction(async (format: string) => {
+  const download = useAction(async (format: string, localTime: boolean) => {
     for (const choice of choices) {
       const drawn = loadedOf(choice)?.now.aggregate ?? "none";
       const form = drawn === "changes" ? { aggregate: "none", previous: true } : aggregating(drawn, range);
       const response = await send("GET /history/export", {
-        query: { ...queryOf(choice), ...bounds(range), ...form, format },
+        query: {
+          ...queryOf(choice),
+          ...bounds(range),
+          ...form,
+          format,
+          ...(localTime && { localTime, timeZone: localZone() }),
+        },
       });
       save(await response.blob(), `${choice.measurement}-${choice.field}.${format}`);
     }
@@ -292,7 +299,7 @@ function ChartCard({
           </div>
           <div class="history-buttons">
             {single && <AddToBoard of={tileOf(single, range, devices)} />}
-            <DownloadMenu onChoose={download.run} />
+            <DownloadMenu offersLocalTime onChoose={download.run} />
             {may("administrator") && choices.length === 1 && chart.field !== "" && (
               <DeleteRange choice={chart} range={range} onDeleted={() => setDeletions(deletions + 1)} />
             )}

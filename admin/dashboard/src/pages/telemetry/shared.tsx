@@ -84,18 +84,29 @@ export function Reading({ of }: { of: unknown }) {
   );
 }
 
-export function DownloadMenu({ onChoose }: { onChoose(format: string): void }) {
+export function DownloadMenu({
+  offersLocalTime,
+  onChoose,
+}: {
+  offersLocalTime?: boolean;
+  onChoose(format: string, localTime: boolean): void;
+}) {
+  const choices = [
+    { label: "CSV", format: "csv", localTime: false },
+    ...(offersLocalTime ? [{ label: t().telemetry.localCsv, format: "csv", localTime: true }] : []),
+    { label: "Parquet", format: "parquet", localTime: false },
+  ];
   return (
     <Menu icon={Download} label={t().common.download}>
       {(close) =>
-        ["CSV", "Parquet"].map((format) => (
+        choices.map(({ label, format, localTime }) => (
           <MenuItem
             onClick={() => {
               close();
-              onChoose(format.toLowerCase());
+              onChoose(format, localTime);
             }}
           >
-            {format}
+            {label}
           </MenuItem>
         ))
       }

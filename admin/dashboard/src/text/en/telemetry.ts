@@ -96,6 +96,7 @@ export const telemetry = {
   deviceNotRecordedText: "Charts appear here after an administrator clicks Record history.",
   openValueInHistory: (name: string) => `Open ${name} in History`,
   moreCharts: (count: number) => `Show more charts (${count})`,
+  localCsv: "CSV with local times",
   addChart: "Add chart",
   removeChart: "Remove chart",
   removeOne: (name: string) => `Remove ${name}`,

@@ -97,6 +97,7 @@ export const telemetry: Text["telemetry"] = {
   deviceNotRecordedText: "Los gráficos aparecen aquí cuando un administrador pulsa «Registrar historial».",
   openValueInHistory: (name) => `Abrir ${name} en el historial`,
   moreCharts: (count) => `Mostrar más gráficos (${count})`,
+  localCsv: "CSV con hora local",
   addChart: "Añadir un gráfico",
   removeChart: "Quitar este gráfico",
   removeOne: (name) => `Quitar ${name}`,

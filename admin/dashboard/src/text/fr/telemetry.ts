@@ -97,6 +97,7 @@ export const telemetry: Text["telemetry"] = {
   deviceNotRecordedText: "Les graphiques apparaissent ici dès qu’un administrateur clique sur « Enregistrer l’historique ».",
   openValueInHistory: (name) => `Ouvrir ${name} dans l’historique`,
   moreCharts: (count) => `Afficher d’autres graphiques (${count})`,
+  localCsv: "CSV en heure locale",
   addChart: "Ajouter un graphique",
   removeChart: "Retirer ce graphique",
   removeOne: (name) => `Supprimer ${name}`,

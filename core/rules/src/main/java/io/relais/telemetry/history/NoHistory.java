@@ -88,6 +88,11 @@ public record NoHistory() implements History, History.Settings, Queries {
   }
 
   @Override
+  public Export exportWithLocalTimes(Query query, ExportFormat format) {
+    throw new QueryFailure(MISSING);
+  }
+
+  @Override
   public int delete(String measurement, TagFilter tags) {
     return 0;
   }

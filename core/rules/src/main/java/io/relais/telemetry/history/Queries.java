@@ -32,6 +32,11 @@ public interface Queries {
 
   Export export(String sql, ExportFormat format) throws IOException;
 
+  /// Exports CSV with times like `2027-01-31 13:00:00.000` in the query's time zone.
+  default Export exportWithLocalTimes(Query query, ExportFormat format) throws IOException {
+    throw new QueryFailure("This history cannot export local times");
+  }
+
   Upload receive(InputStream file) throws IOException;
 
   /// Deletes series with all their points.

@@ -100,6 +100,10 @@ final class HistoryCalls {
                 "Download the values of a field, or without a field all points"))
         .query("format", String.class, FORMAT_IS)
         .query("raw", boolean.class, RAW_IS)
+        .query(
+            "localTime",
+            boolean.class,
+            "Whether CSV has fixed-width times in `timeZone`, like `2027-01-31 13:00:00.000`, for spreadsheets and pandas")
         .givesOther("application/octet-stream")
         .acceptsBasic()
         .does(this::export);
@@ -399,11 +403,20 @@ final class HistoryCalls {
 
   private void export(Call call) throws IOException {
     Query query = query(call, false);
+    ExportFormat format = format(call);
+    boolean hasLocalTimes = call.flag("localTime");
+    if (hasLocalTimes && format == ExportFormat.PARQUET) {
+      throw ApiException.invalid("localTime", "applies only to CSV; Parquet has timestamps in UTC");
+    }
     flush(query.measurement());
     send(
         call,
         query.measurement().replaceAll("[^\\w-]", "_"),
-        ask(queries -> queries.export(query, format(call))));
+        ask(
+            queries ->
+                hasLocalTimes
+                    ? queries.exportWithLocalTimes(query, format)
+                    : queries.export(query, format)));
   }
 
   private void exportSql(Call call) throws IOException {

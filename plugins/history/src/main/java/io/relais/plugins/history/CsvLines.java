@@ -24,13 +24,19 @@ final class CsvLines {
           + Quantities.NO_VALUE.stream().map(Pattern::quote).collect(Collectors.joining("|"))
           + ")$";
 
+  /// Gives the SQL expression that formats a column of times.
+  interface TimeFormat {
+    String sql(UserSql.Described column);
+  }
+
   private CsvLines() {}
 
-  /// A statement with one column, whose name is the header. Times are in ISO 8601.
+  /// A statement with one column, whose name is the header.
   ///
   /// @param guards see [FormulaGuard]
   /// @param untyped columns whose texts may be read as numbers
-  static String of(Database database, String select, boolean guards, Set<String> untyped)
+  static String of(
+      Database database, String select, boolean guards, TimeFormat times, Set<String> untyped)
       throws SQLException {
     List<UserSql.Described> columns = UserSql.describe(database, select);
     Set<UserSql.Described> quoted =
@@ -48,7 +54,8 @@ final class CsvLines {
           isQuoted || Pattern.compile(NEEDS_QUOTES).matcher(name).find()
               ? Database.name(name)
               : name);
-      String value = "(" + column.value() + ")::VARCHAR";
+      boolean isTime = column.type().startsWith("TIMESTAMP");
+      String value = "(" + (isTime ? times.sql(column) : column.value()) + ")::VARCHAR";
       for (String place :
           guards && column.type().equals("VARCHAR") ? FormulaGuard.PLACES : List.<String>of()) {
         value = "regexp_replace(%s, %s, '\\1''\\2', 'g')".formatted(value, Database.text(place));

@@ -153,6 +153,16 @@ public final class DuckQueries implements Queries {
 
   @Override
   public Export export(Query query, ExportFormat format) throws IOException {
+    return exportQuery(query, format, UserSql.Described::value);
+  }
+
+  @Override
+  public Export exportWithLocalTimes(Query query, ExportFormat format) throws IOException {
+    return exportQuery(query, format, column -> LocalTimes.sql(query, column.place()));
+  }
+
+  private Export exportQuery(Query query, ExportFormat format, CsvLines.TimeFormat times)
+      throws IOException {
     return copy(
         threads,
         (catalog, database) -> {
@@ -163,17 +173,26 @@ public final class DuckQueries implements Queries {
           return new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).table();
         },
         format,
+        times,
         query.measurement());
   }
 
   @Override
   public Export export(String sql, ExportFormat format) throws IOException {
     return copy(
-        sqlThread, (catalog, database) -> UserSql.checked(catalog, database, sql), format, null);
+        sqlThread,
+        (catalog, database) -> UserSql.checked(catalog, database, sql),
+        format,
+        UserSql.Described::value,
+        null);
   }
 
   private Export copy(
-      ExecutorService on, Work<String> select, ExportFormat format, @Nullable String measurement)
+      ExecutorService on,
+      Work<String> select,
+      ExportFormat format,
+      CsvLines.TimeFormat times,
+      @Nullable String measurement)
       throws IOException {
     requireHistory();
     Work<String> rows =
@@ -184,6 +203,7 @@ public final class DuckQueries implements Queries {
                     database,
                     select.run(catalog, database),
                     format == ExportFormat.CSV,
+                    times,
                     untyped(catalog, measurement));
     String options = format.options + (format == ExportFormat.PARQUET ? "" : CsvLines.OPTIONS);
     return filled(export -> write(on, rows, options, export.file()));

@@ -235,6 +235,8 @@ class RelaisCtlTest {
     assertThat(Files.readAllLines(csv)).containsExactly("s", "lyon");
     ctl(key, "history", "export", "plant", "-o", csv.toString()).done();
     assertThat(Files.readString(csv)).contains("lyon,21.5", "oslo,-3");
+    ctl(key, "history", "export", "plant", "--local-time", "-o", csv.toString()).done();
+    assertThat(Files.readString(csv)).containsPattern(" [\\d:]{8}\\.\\d{3},lyon,21.5");
     assertThat(ctl(key, "history", "delete", "plant").code()).isEqualTo(2);
     ctl(key, "history", "delete", "plant", "--tag=site:oslo").done();
     ctl(key, "telemetry", "remove", "plant").done();

@@ -170,6 +170,9 @@ class HistoryPagesTest {
       visitor.button("Download").first().click();
       Path file = page.waitForDownload(() -> visitor.button("CSV").click()).path();
       assertThat(file).content().contains("power", "nantes").doesNotContain("lyon");
+      visitor.button("Download").first().click();
+      file = page.waitForDownload(() -> visitor.button("CSV with local times").click()).path();
+      assertThat(file).content().containsPattern("\n[\\d-]{10} [\\d:]{8},");
 
       visitor.button("Delete the values in this time range").first().click();
       assertThat(visitor.dialog()).containsText("values of power from");

@@ -299,6 +299,70 @@ class HomeHistoryTest {
   }
 
   @Test
+  void local_times_have_a_fixed_width_and_can_be_imported_across_the_repeated_hour() {
+    rule(API, "clocks", "{'filter': 'clocks'}");
+    rule(API, "clocks2", "{'filter': 'clocks2'}");
+    upload(
+            "clocks",
+            """
+        time,t
+        2025-03-30T00:59:59.999Z,1
+        2025-03-30T01:00:00Z,2
+        2025-10-26T00:00:00Z,3
+        2025-10-26T00:30:00.5Z,4
+        2025-10-26T01:00:00Z,5
+        2025-10-26T01:30:00.5Z,6
+        2025-10-26T02:00:00Z,7
+        """)
+        .is(200);
+
+    String file = exportLocal("clocks&from=2025-01-01&timeZone=Europe/Paris").is(200).body();
+    upload("clocks2&timeZone=Europe/Paris", file).is(200);
+
+    assertThat(file)
+        .isEqualTo(
+            """
+        time,t
+        2025-03-30 01:59:59.999,1.0
+        2025-03-30 03:00:00.000,2.0
+        2025-10-26 02:00:00.000,3.0
+        2025-10-26 02:30:00.500,4.0
+        2025-10-26 02:00:00.000,5.0
+        2025-10-26 02:30:00.500,6.0
+        2025-10-26 03:00:00.000,7.0
+        """);
+    assertThat(sql(API, "FROM clocks2 ORDER BY t")).isEqualTo(sql(API, "FROM clocks ORDER BY t"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "from=2025-01-01&aggregate=none, 2025-07-01 23:59:59.999",
+    "from=2025-01-01&aggregate=none&timeZone=-03:30&raw=true, 2025-07-01 20:29:59.999",
+    "from=2025-01-01&step=500ms, 2025-07-01 23:59:59.500",
+    "from=2025-01-01&step=1d&aggregate=last&timeZone=Asia/Kathmandu, 2025-07-02 00:00:00",
+    "from=2025-06-01&step=1y&timeZone=Europe/Paris, 2025-01-01 00:00:00",
+    "from=2025-12-01&previous=true&timeZone=Europe/Paris, 2025-07-02 01:59:59.999"
+  })
+  void local_times_have_milliseconds_unless_all_are_steps_of_whole_seconds(
+      String query, String expected) {
+    rule(API, "precise", "{'filter': 'precise'}");
+    upload("precise", "time,t\n2025-07-01T23:59:59.999999999Z,1\n").is(200);
+
+    String file = exportLocal("precise&field=t&" + query).is(200).body();
+
+    assertThat(file.lines()).containsExactly("time,t", expected + ",1.0");
+  }
+
+  @Test
+  void local_times_are_refused_for_parquet() {
+    assertThat(exportLocal("any&format=parquet").is(400).body()).contains("applies only to CSV");
+  }
+
+  private static Api.Answer exportLocal(String query) {
+    return API.get("/api/v1/history/export?localTime=true&measurement=" + query);
+  }
+
+  @Test
   void a_dry_run_shows_how_a_file_is_read_and_writes_nothing() {
     rule(API, "dry", "{'filter': 'dry/{room}'}");
 

@@ -285,6 +285,11 @@ final class HistoryCommands implements Callable<Integer> {
           boolean raw,
       @Option(names = "--parquet", description = "Write Parquet, whatever the name of the output.")
           boolean parquet,
+      @Option(
+              names = "--local-time",
+              description =
+                  "In CSV, write fixed-width times in --time-zone, like 2027-01-31 13:00:00.000, for spreadsheets and pandas.")
+          boolean localTime,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(
               paramLabel = "FIELD",
@@ -292,13 +297,10 @@ final class HistoryCommands implements Callable<Integer> {
               arity = "0..1")
           @Nullable String field)
       throws IOException {
+    Map<String, @Nullable Object> query = range.query(measurement, field);
+    query.put("localTime", localTime ? true : null);
     return download(
-        asked,
-        tags.addTo(ApiClient.path(PATH + "export", range.query(measurement, field))),
-        null,
-        output,
-        raw,
-        parquet);
+        asked, tags.addTo(ApiClient.path(PATH + "export", query)), null, output, raw, parquet);
   }
 
   private static int download(
