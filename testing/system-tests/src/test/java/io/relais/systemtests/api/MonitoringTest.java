@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// Metrics as Prometheus reads them, and the files for it and for Grafana that come with Relais.
 class MonitoringTest {
@@ -128,6 +129,20 @@ class MonitoringTest {
                 () -> assertThat(grafana.get(url).is(200).body()).as(url).contains(keys));
       }
     }
+  }
+
+  @Test
+  void the_grafana_data_source_uses_influxql_and_an_api_key_from_the_environment()
+      throws IOException {
+    String file = Files.readString(MONITORING.resolve("grafana-datasource.yaml"));
+
+    JsonNode source = new YAMLMapper().readTree(file).at("/datasources/0");
+
+    assertThat(source.path("type").asString()).isEqualTo("influxdb");
+    assertThat(source.at("/jsonData/version").asString()).isEqualTo("InfluxQL");
+    assertThat(source.at("/jsonData/dbName").asString()).isEqualTo("relais");
+    assertThat(source.path("basicAuth").asBoolean()).isTrue();
+    assertThat(source.at("/secureJsonData/basicAuthPassword").asString()).isEqualTo("$RELAIS_KEY");
   }
 
   private static void names(String text, Set<String> to) {

@@ -35,6 +35,7 @@ class InstallTest {
           .contains(
               "/usr/share/doc/relais/docs/tenants.md",
               "/usr/share/doc/relais/dist/monitoring/prometheus-alerts.yml",
+              "/usr/share/doc/relais/dist/monitoring/grafana-datasource.yaml",
               "/usr/share/man/man1/relais.1.gz",
               "/usr/share/bash-completion/completions/relais",
               "/usr/share/zsh/vendor-completions/_relais");
