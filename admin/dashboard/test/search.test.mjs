@@ -40,7 +40,7 @@ const COMMON_WORDS = {
   ldap: "/authentication",
   jwt: "/authentication",
   prometheus: "monitoring#prometheus",
-  grafana: "monitoring#stored-values-in-grafana",
+  grafana: "/history?connect=grafana",
   kafka: "/sinks",
   retain: "/retained",
   bridge: "/bridges",

@@ -39,7 +39,7 @@ export const SUBJECTS: Record<keyof Text["search"]["subjects"], { manual: string
   tls: { manual: "tls" },
   acme: { manual: "acme" },
   prometheus: { manual: "monitoring#prometheus" },
-  grafana: { manual: "monitoring#stored-values-in-grafana" },
+  grafana: { manual: "grafana#connect-grafana", path: "/history?connect=grafana" },
   logs: { manual: "operations#logs" },
   singleSignOn: { manual: "single-sign-on" },
   forgottenPassword: { manual: "security#a-forgotten-password" },

@@ -5,6 +5,7 @@ import { Card, Page, Tabs, Unanswered } from "../../ui";
 import { Charts } from "./charts";
 import { PendingDeletions } from "./deletions";
 import { useDeviceIndex } from "./devices";
+import { GrafanaButton } from "./grafana-button";
 import { Latest } from "./latest";
 import { allMeasurements, HowToBegin } from "./shared";
 import { Sql } from "./sql";
@@ -16,7 +17,7 @@ export default function History() {
   const devices = index.data;
   const measurements = asked.data?.filter((one) => one.series > 0);
   return (
-    <Page title={t().frame.pages.history} about={words.historyAbout}>
+    <Page title={t().frame.pages.history} about={words.historyAbout} actions={<GrafanaButton />}>
       <PendingDeletions />
       {measurements?.length && devices ? (
         <Tabs

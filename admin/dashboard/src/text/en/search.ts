@@ -70,7 +70,7 @@ export const search = {
     },
     acme: { title: "Certificates from Let’s Encrypt", keywords: "ACME, Let’s Encrypt, certbot, certificate" },
     prometheus: { title: "Prometheus metrics", keywords: "Prometheus, metrics, monitoring, exporter, scrape, Grafana" },
-    grafana: { title: "Stored values in Grafana", keywords: "Grafana, data source" },
+    grafana: { title: "Connect Grafana", keywords: "Grafana, data source, InfluxQL" },
     logs: { title: "Logs", keywords: "log, logging, log file, log level, journalctl, syslog" },
     singleSignOn: { title: "Single sign-on", keywords: "SSO, OIDC, OpenID Connect, OAuth, Keycloak, Authentik" },
     forgottenPassword: { title: "Reset a forgotten password", keywords: "forgot password, lost password, locked out" },

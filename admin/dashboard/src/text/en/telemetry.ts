@@ -19,6 +19,19 @@ export const telemetry = {
   storedBy: (rule: string) => `Stored by the rule ${rule}`,
   // History
   historyAbout: "Values recorded by your data rules",
+  grafana: {
+    connect: "Connect Grafana",
+    about: "Grafana reads the history without a plugin. In Grafana, add a data source with these settings.",
+    type: "Data source",
+    language: "Query language",
+    database: "Database",
+    user: "User",
+    anyUser: "Any name, such as grafana",
+    password: "Password",
+    apiKey: "An API key with the Viewer role. You can limit it to the history:read scope.",
+    urlHint: "If Grafana runs in a container or on another machine, use the address at which Grafana reaches Relais.",
+    askForKey: "Ask an administrator for an API key.",
+  },
   noHistory: "No history yet",
   begin:
     "Publish JSON or a number, choose its topic, and click Record history. Relais stores every message from then on.",

@@ -56,7 +56,7 @@ export const search: typeof English = {
     tls: { title: "Configurar TLS", keywords: "certificado, cifrado, autoridad de certificación" },
     acme: { title: "Certificados de Let’s Encrypt", keywords: "certificado, renovación" },
     prometheus: { title: "Métricas de Prometheus", keywords: "métricas, monitorización" },
-    grafana: { title: "Valores guardados en Grafana", keywords: "fuente de datos" },
+    grafana: { title: "Conectar Grafana", keywords: "fuente de datos" },
     logs: { title: "Registros", keywords: "registro, bitácora" },
     singleSignOn: { title: "Inicio de sesión único", keywords: "acceso único" },
     forgottenPassword: { title: "Restablecer una contraseña olvidada", keywords: "contraseña perdida" },

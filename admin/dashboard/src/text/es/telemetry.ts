@@ -20,6 +20,20 @@ export const telemetry: Text["telemetry"] = {
   storedBy: (rule) => `Guardado por la regla ${rule}`,
   // History
   historyAbout: "Los valores que han guardado sus reglas",
+  grafana: {
+    connect: "Conectar Grafana",
+    about: "Grafana lee el historial sin ningún plugin. En Grafana, añada una fuente de datos con estos ajustes.",
+    type: "Fuente de datos",
+    language: "Lenguaje",
+    database: "Base de datos",
+    user: "Usuario",
+    anyUser: "Cualquier nombre, como grafana",
+    password: "Contraseña",
+    apiKey: "Una clave de API con el rol Lector. Puede limitarla al ámbito history:read.",
+    urlHint:
+      "Si Grafana se ejecuta en un contenedor o en otra máquina, use la dirección con la que Grafana accede a Relais.",
+    askForKey: "Pida una clave de API a un administrador.",
+  },
   noHistory: "Todavía no hay nada guardado",
   begin:
     "Publique JSON o un número, elija su topic y pulse «Registrar historial». Relais guarda todos los mensajes a partir de entonces.",

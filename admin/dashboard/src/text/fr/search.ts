@@ -56,7 +56,7 @@ export const search: typeof English = {
     tls: { title: "Configurer TLS", keywords: "certificat, chiffrement, autorité de certification" },
     acme: { title: "Certificats Let’s Encrypt", keywords: "certificat, renouvellement" },
     prometheus: { title: "Métriques Prometheus", keywords: "métriques, supervision" },
-    grafana: { title: "Valeurs enregistrées dans Grafana", keywords: "source de données" },
+    grafana: { title: "Connecter Grafana", keywords: "source de données" },
     logs: { title: "Journaux", keywords: "journal, journalisation" },
     singleSignOn: { title: "Authentification unique", keywords: "connexion unique" },
     forgottenPassword: { title: "Réinitialiser un mot de passe oublié", keywords: "mot de passe perdu" },

@@ -20,6 +20,20 @@ export const telemetry: Text["telemetry"] = {
   storedBy: (rule) => `Enregistré par la règle ${rule}`,
   // History
   historyAbout: "Les valeurs enregistrées par vos règles",
+  grafana: {
+    connect: "Connecter Grafana",
+    about: "Grafana lit l’historique sans plugin. Dans Grafana, ajoutez une source de données avec ces paramètres.",
+    type: "Source de données",
+    language: "Langage",
+    database: "Base de données",
+    user: "Utilisateur",
+    anyUser: "Un nom quelconque, comme grafana",
+    password: "Mot de passe",
+    apiKey: "Une clé d’API avec le rôle Lecteur. Vous pouvez la limiter à la portée history:read.",
+    urlHint:
+      "Si Grafana s’exécute dans un conteneur ou sur une autre machine, utilisez l’adresse par laquelle Grafana accède à Relais.",
+    askForKey: "Demandez une clé d’API à un administrateur.",
+  },
   noHistory: "Rien n’est encore enregistré",
   begin:
     "Publiez du JSON ou un nombre, choisissez son topic et cliquez sur « Enregistrer l’historique ». Relais enregistre tous les messages suivants.",

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
+import com.microsoft.playwright.options.ColorScheme;
 import io.relais.api.Json;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -111,6 +113,31 @@ class HistoryPagesTest {
     api.post("/api/v1/discovery/devices/" + device + "/history", "").is(200);
     for (String reading : readings) {
       publish(api, id, reading);
+    }
+  }
+
+  @Test
+  void the_search_leads_to_the_grafana_settings_below_a_path_prefix() throws IOException {
+    try (EmbeddedRelais relais = EmbeddedRelais.start("admin.trusted-proxies=127.0.0.1");
+        var proxy = new PrefixProxy(relais.api());
+        Visitor visitor = Visitor.of(proxy.address(), "en-GB", ColorScheme.LIGHT, 360, 740)) {
+      Api.ready(relais);
+      Page page = visitor.go(PrefixProxy.PREFIX + "/history").signIn("admin", Api.PASSWORD).page();
+      String root = visitor.base() + PrefixProxy.PREFIX;
+      assertThat(visitor.button("Connect Grafana")).isVisible();
+
+      page.keyboard().press("Control+k");
+      visitor.dialog().locator("input").fill("grafana");
+      visitor.dialog().locator("[role=option]:has-text('Connect Grafana')").first().click();
+
+      assertThat(visitor.dialog().locator("dd"))
+          .containsText(new String[] {"InfluxDB", "InfluxQL", root, "relais", "history:read"});
+      assertThat(visitor.dialog().getByText("Manual"))
+          .hasAttribute("href", PrefixProxy.PREFIX + "/manual/grafana.html#connect-grafana");
+      visitor.button("Close").click();
+      visitor.button("Connect Grafana").click();
+      visitor.dialog().getByText("Create API key").click();
+      assertThat(page).hasURL(root + "/keys");
     }
   }
 
@@ -301,6 +328,9 @@ class HistoryPagesTest {
 
       assertThat(main.locator(".chart-key")).hasCount(3);
       assertThat(main.locator(".tab")).hasText(new String[] {"Charts", "Latest values"});
+      visitor.button("Connect Grafana").click();
+      assertThat(visitor.dialog().locator("a")).hasText(new String[] {"Manual"});
+      visitor.button("Close").click();
       Map.of(
               "/history?tab=latest&in=plant",
               "sevilla",
@@ -314,7 +344,8 @@ class HistoryPagesTest {
               (path, text) -> {
                 visitor.turn(path);
                 assertThat(main).containsText(text);
-                assertThat(main.locator("button.button, .payload")).hasCount(0);
+                assertThat(main.locator("button.button:not(:has-text('Grafana')), .payload"))
+                    .hasCount(0);
               });
     }
   }
