@@ -117,7 +117,10 @@ final class DuckSnapshot implements Snapshot {
   private boolean hasExpiredPoints(ScanSql sql, List<Column> fields, @Nullable String needsPoints) {
     long newestNanos;
     try {
-      newestNanos = database.number("SELECT epoch_ns(max(time)) FROM " + sql.quarters(fields), -1);
+      newestNanos =
+          sql.measurement.mayHaveQuarters(database)
+              ? database.number("SELECT epoch_ns(max(time)) FROM " + sql.quarters(fields), -1)
+              : -1;
     } catch (SQLException e) {
       throw new UncheckedSqlException(e);
     }
@@ -207,7 +210,8 @@ final class DuckSnapshot implements Snapshot {
     return hasExpired || readings.hasCachedSummaries(sql.wholeMillis(), fits)
         ? "(FROM %s WHERE %s)"
             .formatted(
-                readings.totalsWithFirst(sql.wholeMillis(), sql.inSeries(), fits), sql.inRange())
+                readings.totalsWithFirst(sql.wholeMillis(), sql.inSeries(), fits, hasExpired),
+                sql.inRange())
         : null;
   }
 
@@ -256,7 +260,6 @@ final class DuckSnapshot implements Snapshot {
     return Math.clamp(scan.toNanos(), 0, newest) - TimeUnit.HOURS.toNanos(1);
   }
 
-  /// Computes the selected value first, and then looks for a point that has this value.
   private void selectInRange(
       Scan scan,
       long[] bucketStarts,
@@ -275,6 +278,22 @@ final class DuckSnapshot implements Snapshot {
             fields.size() > 1
                 ? "a field next to a selector"
                 : needsPoints(scan, List.of(selector)));
+    boolean isLast = selector.kind() == Aggregate.Kind.LAST;
+    String byTime = isLast ? "ORDER BY time DESC" : "ORDER BY time";
+    if ((isLast || selector.kind() == Aggregate.Kind.FIRST)
+        && !hasExpired
+        && scan.groups().size() == 1
+        && bucketStarts.length == 1) {
+      readPoints(
+          sql,
+          "%s %s, %s DESC LIMIT 1"
+              .formatted(sql.points(List.of(field)), byTime, Columns.sql(field)),
+          fields,
+          consumer);
+      return;
+    }
+
+    // Computes the selected value first, and then looks for a point that has this value.
     String candidates =
         "SELECT %s AS bucket, series, time, %s FROM %s"
             .formatted(
@@ -292,13 +311,13 @@ final class DuckSnapshot implements Snapshot {
     String selected =
 """
 %s p SEMI JOIN (%s) a ON p.group_key = a.group_key AND p.bucket = a.bucket AND p.%s = a.v0
-QUALIFY row_number() OVER (PARTITION BY group_key, bucket ORDER BY time %s) = 1
+QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
 """
             .formatted(
                 sql.withGroupKey("(" + candidates + ")"),
                 aggregation(sql, bucketStarts, field, List.of(selector), hasExpired),
                 Columns.sql(field),
-                selector.kind() == Aggregate.Kind.LAST ? "DESC" : "ASC");
+                byTime);
     readPoints(sql, selected, fields, consumer);
   }
 

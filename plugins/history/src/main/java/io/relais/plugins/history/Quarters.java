@@ -20,6 +20,7 @@ final class Quarters {
   /// Summarizes the points in a range, unless they lie within a summary. Those came a second time.
   static void add(Database database, StoredMeasurement measurement, TimeRange range)
       throws SQLException {
+    measurement.onQuartersAdded();
     for (Column column : measurement.columns(Column.Kind.NUMBER)) {
       String uncovered =
 """

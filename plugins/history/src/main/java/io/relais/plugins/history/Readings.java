@@ -89,12 +89,15 @@ final class Readings {
 
   /// Like [#totals], with the first time and value of each row. The table also has the points of
   /// the millisecond on either side of the range, so that the caller can cut it at any nanosecond.
-  String totalsWithFirst(TimeRange range, String series, LongPredicate fits) {
+  ///
+  /// @param withQuarters may be false if the range [has cached summaries][#hasCachedSummaries]
+  String totalsWithFirst(TimeRange range, String series, LongPredicate fits, boolean withQuarters) {
     return table(
         TOTALS_WITH_FIRST,
         new TimeRange(range.from() - 1, range.below() + 1),
         spans.summarized(range, fits),
-        series);
+        series,
+        withQuarters);
   }
 
   /// A table for the increase of a counter.
@@ -112,13 +115,14 @@ final class Readings {
     var whole = new TimeRange(ranges.getFirst().from(), ranges.getLast().below());
     List<Spans.Part> parts =
         ranges.stream().flatMap(range -> spans.summarized(range, fits).stream()).toList();
-    return table(shape, whole, parts, series);
+    return table(shape, whole, parts, series, true);
   }
 
-  private String table(Shape shape, TimeRange whole, List<Spans.Part> parts, String series) {
+  private String table(
+      Shape shape, TimeRange whole, List<Spans.Part> parts, String series, boolean withQuarters) {
     List<TimeRange> raw = remainder(whole, parts.stream().map(Spans.Part::range).toList());
     return union(
-        quarters(shape, whole, series),
+        withQuarters ? quarters(shape, whole, series) : "",
         cached(shape, parts, true, series),
         cached(shape, parts, false, series),
         points(shape, scans(raw).stream().map(TimeRange::sql).toList(), series));

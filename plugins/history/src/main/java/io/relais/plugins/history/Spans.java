@@ -37,11 +37,11 @@ final class Spans {
   static Spans read(Database database, int measurement) throws SQLException {
     var spans = new Spans();
     database.each(
-        "SELECT from_millis, below_millis, bucket_millis, with_hours FROM relais.spans WHERE measurement = ?",
+        "SELECT from_millis, below_millis, bucket_millis, with_hours FROM relais.spans WHERE measurement = "
+            + measurement,
         row ->
             spans.put(
-                row.getLong(1), row.getLong(2), new Buckets(row.getLong(3), row.getBoolean(4))),
-        measurement);
+                row.getLong(1), row.getLong(2), new Buckets(row.getLong(3), row.getBoolean(4))));
     return spans;
   }
 

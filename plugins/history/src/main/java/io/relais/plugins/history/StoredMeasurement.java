@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,8 @@ public final class StoredMeasurement implements Measurement {
 
   private volatile Set<Column> integers = Set.of();
   private volatile String points;
+  private final AtomicReference<@Nullable Boolean> hasQuarters =
+      new AtomicReference<>(); // null: unknown
 
   StoredMeasurement(int id, String name, Tables tables) {
     this.tables = tables;
@@ -113,6 +116,20 @@ public final class StoredMeasurement implements Measurement {
 
   String quarters() {
     return own(tables.quarters(), "*");
+  }
+
+  /// Spares most queries a statement, because few measurements have [Quarters].
+  boolean mayHaveQuarters(Database database) throws SQLException {
+    if (hasQuarters.get() == null) {
+      hasQuarters.compareAndSet(
+          null, database.number("SELECT 1 FROM " + quarters() + " LIMIT 1", 0) > 0);
+    }
+    return Boolean.TRUE.equals(hasQuarters.get());
+  }
+
+  /// Call this before the transaction that adds quarters commits.
+  void onQuartersAdded() {
+    hasQuarters.set(true);
   }
 
   private String own(String table, String list) {
