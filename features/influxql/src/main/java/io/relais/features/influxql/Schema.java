@@ -9,8 +9,8 @@ import io.relais.telemetry.history.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class Schema {
   record Table(Measurement measurement, SortedMap<String, Column> fields) {}
 
   final List<Table> tables = new ArrayList<>();
-  final SortedSet<String> tagKeys = new TreeSet<>(ORDER);
+  final NavigableSet<String> tagKeys = new TreeSet<>(ORDER);
 
   /// If measurements disagree about a field, float wins over integer, and integer over string.
   final SortedMap<String, ValueType> fieldTypes = new TreeMap<>(ORDER);

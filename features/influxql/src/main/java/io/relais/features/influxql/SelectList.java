@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -28,7 +28,7 @@ final class SelectList {
   private static final int COLUMNS_MAX = 1_000;
 
   /// The tag keys of `GROUP BY`.
-  final SortedSet<String> groupKeys = new TreeSet<>(Schema.ORDER);
+  final NavigableSet<String> groupKeys = new TreeSet<>(Schema.ORDER);
 
   /// All columns except the time.
   final List<Field> columns = new ArrayList<>();
