@@ -56,7 +56,7 @@ final class Authenticator {
     exchange.getResponseHeaders().add("WWW-Authenticate", "Basic realm=\"relais\"");
     throw ApiException.unauthorized(
         password == null
-            ? "Credentials are missing; send an API key as a bearer token, or as the password of Basic authentication with any user name"
+            ? "Send an API key in the header 'Authorization: Bearer KEY', or as the password of Basic authentication with any user name; other schemes and credentials in the URL are ignored"
             : "The password is not a valid API key; the password of an account does not work here");
   }
 

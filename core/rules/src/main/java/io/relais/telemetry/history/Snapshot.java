@@ -32,8 +32,15 @@ public interface Snapshot {
 
   /// Reads the points that have a value in at least one of the fields.
   ///
-  /// @param limit how many of the oldest or newest points of each group to read
-  void points(Scan scan, List<Column> fields, long limit, boolean newest, PointConsumer consumer);
+  /// @param offset how many of the oldest or newest points of each group to skip
+  /// @param end the index after the last point of each group to read, or [#NO_LIMIT]
+  void points(
+      Scan scan,
+      List<Column> fields,
+      long offset,
+      long end,
+      boolean newest,
+      PointConsumer consumer);
 
   /// Fails if some values of the fields remain only as summaries.
   ///

@@ -36,9 +36,9 @@ public final class ValueBudget {
     used += values;
     if (used > limit) {
       throw new QueryFailure(
-          "the result exceeds the limit of "
+          "the statement exceeds the limit of "
               + limit
-              + " values; choose a shorter time range, a longer GROUP BY interval or fewer series, or export the points");
+              + " values, which depends on the heap size; select a shorter time range or fewer series, aggregate over longer intervals, or export the points");
     }
   }
 }

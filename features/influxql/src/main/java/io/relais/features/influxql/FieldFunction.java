@@ -1,6 +1,7 @@
 package io.relais.features.influxql;
 
 import io.relais.features.influxql.Expression.Call;
+import io.relais.features.influxql.Expression.Cast;
 import io.relais.features.influxql.Expression.DurationLiteral;
 import io.relais.features.influxql.Expression.Literal;
 import io.relais.features.influxql.Expression.Reference;
@@ -58,7 +59,8 @@ record FieldFunction(
 
   private static Reference field(Call call) {
     if (!call.arguments().isEmpty() && call.arguments().getFirst() instanceof Reference field) {
-      return field;
+      // So that last(a) and last(a::field) are the same function.
+      return field.cast() == Cast.NONE ? new Reference(field.name(), Cast.FIELD) : field;
     }
     throw new QueryFailure("expected field argument in " + call.name() + "()");
   }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The rows of one function, or the raw rows, for each group of series.
@@ -19,6 +20,10 @@ final class GroupedRows {
 
   List<Row> of(int group) {
     return byGroup.getOrDefault(group, List.of());
+  }
+
+  boolean allMatch(Predicate<List<Row>> condition) {
+    return byGroup.values().stream().allMatch(condition);
   }
 
   /// Rows with the same time keep their order.

@@ -51,10 +51,12 @@ final class InputReader {
     this.table = table;
   }
 
+  /// As in InfluxDB, `LIMIT` and `OFFSET` apply to each function separately.
+  ///
   /// @return the rows of each function, or a single element whose rows have all inputs
   List<GroupedRows> read(Projection projection) {
     if (projection.functions.isEmpty()) {
-      return List.of(rawRows(projection.references, statement.rows().end()));
+      return List.of(rawRows(projection.references, statement.rows()));
     }
     if (projection.hasSingleSelector() && (buckets == null || !projection.references.isEmpty())) {
       return List.of(selectedRows(projection.functions.getFirst(), projection.references));
@@ -64,11 +66,7 @@ final class InputReader {
     for (FieldFunction function : projection.functions) {
       Column field = columnOf(function);
       boolean isRaw = function.aggregate() == null;
-      rows.put(
-          function,
-          field != null && isRaw
-              ? rawRows(List.of(function.field()), Snapshot.NO_LIMIT)
-              : new GroupedRows());
+      rows.put(function, field != null && isRaw ? rawInput(function) : new GroupedRows());
       if (field != null && !isRaw) {
         batches
             .computeIfAbsent(
@@ -84,12 +82,18 @@ final class InputReader {
                 functions.stream().map(function -> requireNonNull(rows.get(function))).toList()));
     rows.forEach(
         (function, input) -> {
-          for (Transformation transformation : function.transformations()) {
-            snapshot.checkTimeout();
-            input.replace(transformation::apply);
-          }
+          input.replace(values -> statement.rows().of(transform(function, values)));
         });
     return List.copyOf(rows.values());
+  }
+
+  private List<Row> transform(FieldFunction function, List<Row> input) {
+    List<Row> rows = input;
+    for (Transformation transformation : function.transformations()) {
+      snapshot.checkTimeout();
+      rows = transformation.apply(rows);
+    }
+    return rows;
   }
 
   /// @return null if this measurement has no values for the function
@@ -102,20 +106,40 @@ final class InputReader {
 
   // ---- points
 
-  private GroupedRows rawRows(List<Reference> references, long limit) {
+  /// Reads enough points for the `LIMIT` of a transformation, which may skip any number of them.
+  private GroupedRows rawInput(FieldFunction function) {
+    long wanted = statement.rows().end();
+    List<Reference> field = List.of(function.field());
+    for (long count = wanted; count < scan.budget().remaining(); count *= 4) {
+      var page = new Statement.Page(count + 1, 0);
+      GroupedRows input = rawRows(field, page);
+      if (input.allMatch(
+          rows -> rows.size() < page.limit() || transform(function, rows).size() >= wanted)) {
+        return input;
+      }
+    }
+    return rawRows(field, new Statement.Page(0, 0));
+  }
+
+  private GroupedRows rawRows(List<Reference> references, Statement.Page page) {
     var rows = new GroupedRows();
     List<Column> fields = fieldsOf(references);
     if (fields.isEmpty()) {
       return rows;
     }
     // A chart of a time range must not silently lack the part whose points have expired.
-    boolean wantsNewest = statement.isDescending() && limit != Snapshot.NO_LIMIT;
+    boolean wantsNewest = statement.isDescending() && page.limit() > 0;
     if (!wantsNewest
         && (scan.fromNanos() != WhereClause.NO_START || scan.toNanos() != WhereClause.NO_END)) {
       snapshot.requirePoints(scan, fields, "a query without an aggregate");
     }
     snapshot.points(
-        scan, fields, limit, statement.isDescending(), collector(references, rows, time -> time));
+        scan,
+        fields,
+        page.offset(),
+        page.end(),
+        statement.isDescending(),
+        collector(references, rows, time -> time));
     rows.sortByTime(statement.isDescending());
     return rows;
   }
@@ -138,6 +162,7 @@ final class InputReader {
         collector(
             references, rows, time -> buckets == null ? time : starts[bucketOf(time, starts)]));
     sortAndFill(rows, starts, field, selector);
+    rows.replace(statement.rows()::of);
     return rows;
   }
 

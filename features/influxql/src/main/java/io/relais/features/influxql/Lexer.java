@@ -185,17 +185,21 @@ final class Lexer {
         isAtEnd()
             ? "EOF"
             : excerpt(query.substring(position, endOf(position, c -> !Character.isWhitespace(c))));
-    return error("found " + found + ", expected " + expected, position);
+    String hint = isAt("-") ? " (put a name with a hyphen in double quotes)" : "";
+    return error("found " + found + hint + ", expected " + expected, position);
   }
 
   QueryFailure unsupported(String construct) {
-    return error(construct + " is not supported", position);
+    return new QueryFailure(construct + " is not supported (" + location(position) + ")");
   }
 
   QueryFailure error(String message, int at) {
+    return new QueryFailure(message + " at " + location(at));
+  }
+
+  private String location(int at) {
     long line = 1 + query.chars().limit(at).filter(c -> c == '\n').count();
-    return new QueryFailure(
-        message + " at line " + line + ", char " + (at - query.lastIndexOf('\n', at - 1)));
+    return "line " + line + ", char " + (at - query.lastIndexOf('\n', at - 1));
   }
 
   private static String excerpt(String text) {

@@ -137,13 +137,12 @@ final class SelectQuery {
     return tags;
   }
 
-  /// Returns a row for each time at which an input has one. As in InfluxDB, `LIMIT` and `OFFSET`
-  /// apply to each function separately.
+  /// Returns a row for each time at which an input has one.
   ///
   /// @param inputs either one value per input, or a single input with all values
   private List<Row> join(List<GroupedRows> inputs, int group) {
     List<Deque<Row>> pending = new ArrayList<>();
-    inputs.forEach(input -> pending.add(new ArrayDeque<>(statement.rows().of(input.of(group)))));
+    inputs.forEach(input -> pending.add(new ArrayDeque<>(input.of(group))));
     @Nullable Object[] defaults = projection.defaults();
     @Nullable Object[] values = defaults.clone();
     List<Row> rows = new ArrayList<>();

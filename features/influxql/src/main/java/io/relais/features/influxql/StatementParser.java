@@ -73,6 +73,8 @@ final class StatementParser {
       return show();
     } else if (WRITING.contains(nextKeyword())) {
       throw lexer.unsupported("this API is read-only, so " + nextKeyword());
+    } else if (lexer.isAt("from(")) {
+      throw lexer.unsupported("Flux");
     }
     refuse("EXPLAIN");
     throw lexer.unexpected("SELECT, SHOW");

@@ -51,6 +51,9 @@ SELECT temp FROM plant WHERE temp > rpm * 3 AND 1 = 1 | [[01:00,22]]
 SELECT temp FROM plant WHERE site = 'lyon' OR site = 'oslo' AND time > now() - 2m | [[03:00,21]]
 SELECT temp FROM plant WHERE time < '1960-01-01' | ``
 SELECT temp FROM plant WHERE temp = '20' | ``
+SELECT last(temp), last(temp::field) * 2 FROM plant | [[03:00,21,42]]
+SELECT non_negative_difference(temp) FROM plant LIMIT 1 | [[01:00,25.5]]
+SELECT temp FROM plant GROUP BY site OFFSET 2 | [[03:00,21]]
 SELECT temp FROM Plant | ``
 SELECT mixed, mixed_text FROM odd | [[00:00,null,"starting"],[00:01,1,null]]
 SELECT mixed FROM odd WHERE mixed = true | [[00:01,1]]
@@ -131,7 +134,7 @@ SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and th
       })
   void a_result_beyond_the_limit_is_an_error_and_is_not_truncated(String query) {
     assertThat(history.query(HEAP_FOR_1000_VALUES, query))
-        .startsWith("the result exceeds the limit of 1000 values");
+        .startsWith("the statement exceeds the limit of 1000 values");
   }
 
   @Test
@@ -139,6 +142,11 @@ SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and th
     assertThat(
             history.query(HEAP_FOR_1000_VALUES, "SELECT line FROM log ORDER BY time DESC LIMIT 1"))
         .startsWith("[[01:39,\"aaa");
+    assertThat(history.query(HEAP_FOR_1000_VALUES, "SELECT line FROM log LIMIT 1 OFFSET 90"))
+        .startsWith("[[01:30,\"aaa");
+    assertThat(
+            history.query(HEAP_FOR_1000_VALUES / 10, "SELECT difference(number) FROM log LIMIT 2"))
+        .isEqualTo("[[00:01,1],[00:02,1]]");
   }
 
   @Test

@@ -53,7 +53,13 @@ final class SampleHistory implements AutoCloseable {
     write(
         "log",
         IntStream.range(0, 100)
-            .mapToObj(i -> point(i, "lyon", Point.Field.of("line", "a".repeat(1_000))))
+            .mapToObj(
+                i ->
+                    point(
+                        i,
+                        "lyon",
+                        Point.Field.of("line", "a".repeat(1_000)),
+                        Point.Field.of("number", i)))
             .toList());
   }
 

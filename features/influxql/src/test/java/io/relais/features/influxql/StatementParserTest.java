@@ -29,7 +29,7 @@ class StatementParserTest {
       quoteCharacter = '`',
       textBlock =
 """
-SELECT max(m) FROM (SELECT mean(v) AS m FROM a) | a subquery is not supported at line 1, char 20
+SELECT max(m) FROM (SELECT mean(v) AS m FROM a) | a subquery is not supported (line 1, char 20)
 SELECT v INTO b FROM a | INTO is not supported
 SELECT mean(abs(v)) FROM a | the function abs() is not supported
 SELECT TOP(v, 3) FROM a | the function top() is not supported
@@ -41,6 +41,8 @@ SHOW SERIES | SHOW SERIES is not supported
 SHOW TAG VALUES CARDINALITY WITH KEY = a | CARDINALITY is not supported
 EXPLAIN SELECT v FROM a | EXPLAIN is not supported
 SHOW DATABASES; drop database relais | read-only, so DROP is not supported
+SELECT v FROM living-room | put a name with a hyphen in double quotes
+from(bucket: "relais") | Flux is not supported
 SELECT FROM a | found FROM, expected identifier
 SELECT v FROM a WHERE s = 'open | the closing ' is missing
 SELECT v FROM a WHERE $timeFilter | missing parameter: timeFilter

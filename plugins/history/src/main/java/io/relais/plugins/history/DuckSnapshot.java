@@ -51,7 +51,12 @@ final class DuckSnapshot implements Snapshot {
     try {
       return query.apply(new DuckSnapshot(catalog, database));
     } catch (UncheckedSqlException e) {
-      throw (SQLException) requireNonNull(e.getCause());
+      var failure = (SQLException) requireNonNull(e.getCause());
+      if (Database.problem(failure).startsWith("Out of Memory")) {
+        throw new QueryFailure(
+            "the running queries need more memory than telemetry.history.memory-bytes allows; select a shorter time range or fewer series, or raise that setting");
+      }
+      throw failure;
     }
   }
 
@@ -76,19 +81,26 @@ final class DuckSnapshot implements Snapshot {
 
   @Override
   public void points(
-      Scan scan, List<Column> fields, long limit, boolean newest, PointConsumer consumer) {
+      Scan scan,
+      List<Column> fields,
+      long offset,
+      long end,
+      boolean newest,
+      PointConsumer consumer) {
     var sql = new ScanSql(scan);
     if (sql.isEmpty()) {
       return;
     }
     String order = newest ? "ORDER BY time DESC, series DESC" : "ORDER BY time, series";
     String points = sql.points(fields);
-    if (limit < scan.budget().remaining()) {
+    if (offset > 0 || end < scan.budget().remaining()) {
       points =
           scan.groups().size() == 1
-              ? "%s %s LIMIT %s".formatted(points, order, limit)
-              : "%s QUALIFY row_number() OVER (PARTITION BY group_key %s) <= %s"
-                  .formatted(sql.withGroupKey(points), order, limit);
+              ? "%s %s LIMIT %s OFFSET %s"
+                  .formatted(
+                      points, order, Math.min(end - offset, scan.budget().remaining() + 1), offset)
+              : "%s QUALIFY row_number() OVER (PARTITION BY group_key %s) BETWEEN %s + 1 AND %s"
+                  .formatted(sql.withGroupKey(points), order, offset, end);
     }
     readPoints(sql, points, fields, consumer);
   }
@@ -126,7 +138,7 @@ final class DuckSnapshot implements Snapshot {
     }
     if (newestNanos >= 0 && needsPoints != null) {
       throw new QueryFailure(
-          "%s needs raw points, but \"%s\" has only 15-minute summaries up to %s; start the time range later, or use count, sum, mean, min, max, first, last or spread without conditions on fields"
+          "%s needs raw points, but \"%s\" has only 15-minute summaries up to %s; start the time range later, or select only count, sum, mean, min, max, first, last or spread, without further fields and without conditions on fields"
               .formatted(
                   needsPoints, sql.measurement.name(), Instant.EPOCH.plusNanos(newestNanos)));
     }
