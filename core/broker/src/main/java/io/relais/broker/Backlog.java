@@ -164,7 +164,7 @@ final class Backlog {
         if (waiting.given != null) {
           waiting.given.ticket().giveBack();
         } else if (waiting.member != null) {
-          SubscriptionFilter filter = waiting.member.subscription.filter();
+          SubscriptionFilter filter = waiting.member.stored.filter();
           unsent.computeIfAbsent(filter, absent -> new ArrayList<>()).add(waiting.message);
         } else {
           loop.dropped(DropReason.SESSION_ENDED, clientId, waiting.message, waiting.qos);

@@ -28,7 +28,7 @@ record ChosenMembers(
     }
     List<Command.Served> served = new ArrayList<>(here.size() + elsewhere.size() + queued.size());
     for (Subscription member : here) {
-      served.add(new Command.Served(member.subscription.filter(), own));
+      served.add(new Command.Served(member.stored.filter(), own));
     }
     for (Elsewhere other : elsewhere) {
       served.add(new Command.Served(other.group, other.node.name));

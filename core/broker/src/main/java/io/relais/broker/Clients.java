@@ -267,7 +267,8 @@ public final class Clients {
   ///
   /// @return null if it is not connected
   public CompletableFuture<@Nullable List<InFlight>> inFlight(String clientId) {
-    return desk.askSessions(List.of(clientId), session -> session.outbound().inFlight(65_535))
+    return desk.askSessions(
+            List.of(clientId), session -> session.outbound().flow().inFlight(65_535))
         .thenApply(found -> found.get(clientId));
   }
 

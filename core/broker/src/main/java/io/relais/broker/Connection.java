@@ -238,10 +238,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
   private static void onAck(Session session, AckView ack) throws MalformedPacket {
     int packetId = ack.packetId();
     switch (ack.type()) {
-      case PUBACK -> session.outbound().onPuback(packetId);
-      case PUBREC -> session.outbound().onPubrec(packetId, ack.reasonCode());
+      case PUBACK -> session.outbound().acks().onPuback(packetId);
+      case PUBREC -> session.outbound().acks().onPubrec(packetId, ack.reasonCode());
       case PUBREL -> session.inbound().onPubrel(packetId);
-      case PUBCOMP -> session.outbound().onPubcomp(packetId);
+      case PUBCOMP -> session.outbound().acks().onPubcomp(packetId);
       default -> throw new IllegalStateException(ack.type() + " is not an acknowledgement");
     }
   }

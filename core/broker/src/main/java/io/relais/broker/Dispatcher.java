@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// So it can drop the last entries from memory at any time, and read them again later.
 ///
 /// Owner: its loop. Any thread may call the methods under *any thread*. Limits: a member's
-/// [Outbound#credit()]; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if no member
-/// is connected.
+/// [GroupMember#credit()]; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if no
+/// member is connected.
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
   private static final int HELD_MAX = 1_024;
@@ -126,7 +126,7 @@ final class Dispatcher {
     SharedGroup group = tree.group(filter);
     if (named && group != null) {
       for (Subscription member : group.members()) {
-        member.outbound.onQueueDeleted();
+        GroupMember.of(member).onQueueDeleted();
       }
     }
   }
@@ -340,9 +340,9 @@ final class Dispatcher {
   /// The members that can receive a message. It is the same array if all can.
   private static Subscription[] accepting(Subscription[] members, Message message) {
     for (Subscription member : members) {
-      if (!member.outbound.accepts(message, member.ids)) {
+      if (!GroupMember.of(member).accepts(message, member.ids)) {
         return Arrays.stream(members)
-            .filter(one -> one.outbound.accepts(message, one.ids))
+            .filter(one -> GroupMember.of(one).accepts(message, one.ids))
             .toArray(Subscription[]::new);
       }
     }
@@ -372,12 +372,12 @@ final class Dispatcher {
   }
 
   private static boolean hasRoom(Subscription member) {
-    Outbound outbound = member.outbound;
-    if (member.subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE
-        && (!member.isAnswered || outbound.isBusy())) {
+    GroupMember receiver = GroupMember.of(member);
+    if (member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE
+        && (!member.isAnswered || receiver.isBusy())) {
       return false; // another member can begin sooner
     }
-    return member.onTheWay < outbound.credit();
+    return member.onTheWay < receiver.credit();
   }
 
   private void give(Subscription member, QueueEntry entry) {
@@ -490,11 +490,11 @@ final class Dispatcher {
     assert to.inEventLoop();
     to.updateTime();
     for (GivenEntry one : entries) {
-      Outbound outbound = one.member().outbound;
+      GroupMember receiver = GroupMember.of(one.member());
       if (removed) {
-        outbound.offerToMember(outbound.deliveryOf(one.entry().message()), one.member());
+        receiver.offer(one.entry().message(), one.member());
       } else {
-        outbound.offerGiven(one);
+        receiver.offerGiven(one);
       }
     }
     // From now on, the load of the members includes these entries.

@@ -34,7 +34,7 @@ final class Distributor implements Loop.HandOffs {
   private final RouteCache routes;
   private final Delivery delivery;
   private final PublishView handed = new PublishView();
-  private final ArrayList<Outbound> touched = new ArrayList<>();
+  private final ArrayList<Subscriber> touched = new ArrayList<>();
   private final ArrayDeque<RemoteNode> sentTo = new ArrayDeque<>();
   private final Crossings crossings;
   private HandOff[] handOffs = {};
@@ -430,9 +430,9 @@ final class Distributor implements Loop.HandOffs {
     } else {
       SubscriptionList list = lists[0];
       for (int i = 0, n = list.size(); i < n; i++) {
-        Subscription subscriber = list.get(i);
-        if (!isEcho(subscriber)) {
-          subscriber.outbound.offer(delivery, subscriber);
+        Subscription subscription = list.get(i);
+        if (!isEcho(subscription)) {
+          subscription.subscriber.offer(delivery, subscription);
         }
       }
     }
@@ -444,9 +444,9 @@ final class Distributor implements Loop.HandOffs {
     stamp++;
     for (SubscriptionList list : lists) {
       for (int i = 0, n = list.size(); i < n; i++) {
-        Subscription subscriber = list.get(i);
-        if (!isEcho(subscriber) && subscriber.outbound.merge(stamp, subscriber)) {
-          touched.add(subscriber.outbound);
+        Subscription subscription = list.get(i);
+        if (!isEcho(subscription) && subscription.subscriber.merge(stamp, subscription)) {
+          touched.add(subscription.subscriber);
         }
       }
     }
@@ -462,20 +462,20 @@ final class Distributor implements Loop.HandOffs {
   /// The same, but it also records the outcome for the first sessions.
   private void deliverTraced(SubscriptionList[] lists, MessageTrace trace) {
     stamp++;
-    Map<Outbound, String> filters = new HashMap<>();
+    Map<Subscriber, String> filters = new HashMap<>();
     for (SubscriptionList list : lists) {
       for (int i = 0, n = list.size(); i < n; i++) {
-        Subscription subscriber = list.get(i);
-        Outbound to = subscriber.outbound;
-        String filter = "'" + subscriber.subscription.filter().text() + "'";
-        if (isEcho(subscriber)) {
+        Subscription subscription = list.get(i);
+        Subscriber to = subscription.subscriber;
+        String filter = "'" + subscription.stored.filter().text() + "'";
+        if (isEcho(subscription)) {
           trace.add(
               "deliver",
               "skipped",
               "the publisher does not want its own messages (No Local), subscription " + filter);
           continue;
         }
-        if (to.merge(stamp, subscriber)) {
+        if (to.merge(stamp, subscription)) {
           touched.add(to);
         }
         if (touched.size() <= MessageTrace.TOLD_MAX || filters.containsKey(to)) {
@@ -485,7 +485,7 @@ final class Distributor implements Loop.HandOffs {
     }
     int told = Math.min(touched.size(), MessageTrace.TOLD_MAX);
     for (int i = 0; i < touched.size(); i++) {
-      Outbound to = touched.get(i);
+      Subscriber to = touched.get(i);
       int qos = to.mergedQos(delivery);
       DeliveryOutcome outcome = to.offerMerged(delivery);
       String by = i < told ? filters.get(to) : null;
@@ -499,19 +499,19 @@ final class Distributor implements Loop.HandOffs {
 
   /// Sends the message to the chosen member of a shared group.
   void deliverToMember(Subscription member) {
-    Outbound to = member.outbound;
+    Subscriber to = member.subscriber;
     DeliveryOutcome outcome = to.offerToMember(delivery, member);
     MessageTrace trace = delivery.trace();
     if (trace != null) {
-      String filter = "'" + member.subscription.filter().text() + "'";
+      String filter = "'" + member.stored.filter().text() + "'";
       int qos = Math.min(delivery.qos(), member.qos);
       PublishTracing.delivered(trace, to.clientId(), filter, qos, outcome, loop.lastDrop());
     }
   }
 
   /// [MQTT-3.8.3-3]
-  private boolean isEcho(Subscription subscriber) {
-    return subscriber.noLocal && subscriber.session().clientId().equals(delivery.publisher());
+  private boolean isEcho(Subscription subscription) {
+    return subscription.noLocal && subscription.session().clientId().equals(delivery.publisher());
   }
 
   /// The sessions of this loop that match a route, with their subscriptions.
@@ -524,10 +524,10 @@ final class Distributor implements Loop.HandOffs {
     Map<String, List<StoredSubscription>> found = new LinkedHashMap<>();
     for (SubscriptionList list : lists) {
       for (int i = 0, n = list.size(); i < n; i++) {
-        Subscription subscriber = list.get(i);
+        Subscription subscription = list.get(i);
         found
-            .computeIfAbsent(subscriber.session().clientId(), absent -> new ArrayList<>(1))
-            .add(subscriber.subscription);
+            .computeIfAbsent(subscription.session().clientId(), absent -> new ArrayList<>(1))
+            .add(subscription.stored);
       }
     }
     return found;

@@ -22,7 +22,7 @@ record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, 
 
   /// Whether it belongs to a `$queue` filter.
   boolean isNamed() {
-    return member.subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE;
+    return member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE;
   }
 
   /// The member cannot get the entry, although its session continues. A named queue takes it back,
@@ -34,7 +34,7 @@ record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, 
       ticket().giveBack();
     } else {
       // In this order, so that a crash in between does not lose the message.
-      var back = new Command.PutBack(member.subscription.filter(), List.of(entry.message()));
+      var back = new Command.PutBack(member.stored.filter(), List.of(entry.message()));
       member.session().loop().lane().submit(back, unused -> {});
       ticket().acknowledge();
     }
@@ -66,7 +66,7 @@ record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, 
       if (moved == NOT_MOVED) {
         dispatcher.onAcknowledged(sequence);
       } else {
-        member.outbound.acknowledgeMoved(moved);
+        GroupMember.of(member).acknowledgeMoved(moved);
       }
     }
 
@@ -77,10 +77,10 @@ record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, 
         return;
       }
       // The store returns it when the session ends, unless the shared queue has ended before.
-      SubscriptionFilter filter = member.subscription.filter();
+      SubscriptionFilter filter = member.stored.filter();
       Message kept = message;
       if (kept != null) {
-        member.outbound.passOnWithoutQueue(kept, filter);
+        GroupMember.of(member).passOnWithoutQueue(kept, filter);
       }
     }
   }

@@ -4,25 +4,17 @@ import io.relais.broker.Backlog.Waiting;
 import io.relais.broker.Window.Sent;
 import io.relais.broker.Window.State;
 import io.relais.broker.trace.Timeline;
-import io.relais.broker.view.InFlight;
-import io.relais.protocol.MalformedPacket;
-import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
-import io.relais.protocol.ProtocolVersion;
-import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
-import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.OwnMatch;
 import io.relais.storage.QueueEntry;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Sends messages to a client. New messages arrive through the *offer* methods. [QueueSender] reads
@@ -33,50 +25,36 @@ import org.jspecify.annotations.Nullable;
 /// Persistent sessions get only QoS 0 messages through *offer*, because QoS 1 and 2 come from their
 /// queue.
 ///
-/// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()], [#accepts]
-/// and [#holdsBack]. Limits: the client's receive maximum, and those of the types above.
-final class Outbound {
-  /// A message counts as stuck after this time, or when so many later ones were acknowledged.
-  private static final long STUCK_MILLIS = 30_000;
-
-  private static final int STUCK_MESSAGES = 100;
-
-  /// So many messages from shared queues may wait for one member, in addition to those in flight.
-  private static final int MEMBER_WAITING_MAX = 256;
+/// [FlowControl] says when the window has room, [SubscriberAcks] frees it again, and [GroupMember]
+/// handles shared groups.
+///
+/// Owner: the session's loop. Any thread may call [#load()] and [#holdsBack]. Limits: the client's
+/// receive maximum, and those of the types above.
+final class Outbound implements Subscriber {
 
   private final SessionStatus session;
   private final ConnectionControl connection;
   private final Distributor distributor;
-  private final Dispatchers dispatchers;
   private final Loop loop;
   private final Outbox out;
   private final String clientId;
-  private final ProtocolVersion version;
-  private final boolean v5;
   private final boolean persistent;
-  private final int windowMax;
   private final PublishWriter writer;
-  private final boolean isPaced;
   private final boolean separateCopies;
   private final ReadRights rights;
   private final LoopBudgets budgets;
 
   private final Window window;
-  private final Pace pace = new Pace();
-  private boolean waitsForPace;
+  private final FlowControl flow;
+  private final SubscriberAcks acks;
   private long nextSequence; // of a transient session
 
   private final Backlog backlog;
   private final QueueSender queue; // of a persistent session
   private final RetainedSender retained;
   private final SendTimer timer;
+  private final GroupMember groupMember;
   private @Nullable Runnable wakeReplays; // null: the session has none
-
-  private volatile int load;
-  private volatile int credit;
-  private volatile boolean isBusy;
-  private List<SubscriptionFilter> shared = List.of(); // groups it is a member of
-  private @Nullable Map<Long, GivenEntry.Ticket> given; // in flight, by sequence
 
   // Subscriptions that match the current message, see [#merge].
   private long stamp;
@@ -97,21 +75,18 @@ final class Outbound {
     this.session = session;
     this.connection = connection;
     this.distributor = distributor;
-    this.dispatchers = dispatchers;
     this.loop = session.loop();
     this.out = connection.outbox();
     this.clientId = session.clientId();
-    this.version = session.client().version();
-    this.v5 = version.isV5();
     this.persistent = session.isPersistent();
     int theirs = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
     boolean isBridge = clientId.startsWith(Opening.BRIDGE_PREFIX);
     // A bridge keeps to the limit itself, except to look past refused messages.
-    this.windowMax = isBridge ? theirs : Math.min(theirs, settings.limits().maxInflight());
-    this.isPaced =
+    int windowMax = isBridge ? theirs : Math.min(theirs, settings.limits().maxInflight());
+    boolean isPaced =
         settings.limits().inflightPacing() && !isBridge && !connect.has(Property.RECEIVE_MAXIMUM);
     this.separateCopies =
-        v5
+        session.client().version().isV5()
             && !isBridge
             && settings.mqtt().subscriptionIdentifiers().separatesFor(clientId, connect);
     this.mergedById = separateCopies ? new LinkedHashMap<>() : Map.of();
@@ -119,12 +94,15 @@ final class Outbound {
     this.rights = new ReadRights(session, connection);
     this.budgets = budgets;
     this.window = new Window(budgets);
+    this.flow = new FlowControl(this, out, budgets, window, windowMax, isPaced);
     this.timer = new SendTimer(loop, this, slow);
     this.backlog = new Backlog(session, settings, budgets);
     this.queue =
         new QueueSender(
             session, this, out, window, timer, budgets.readingTurns(), settings.limits());
     this.retained = new RetainedSender(session, this, remote, budgets.newerRetained());
+    this.acks = new SubscriberAcks(this, out, window, queue);
+    this.groupMember = new GroupMember(this, connection, distributor, dispatchers, budgets, queue);
   }
 
   void open(Outcome.Claimed claimed) {
@@ -133,7 +111,7 @@ final class Outbound {
       connection
           .trace()
           .note(
-              "gets a copy of a message for each Subscription Identifier, as Node-RED needs it. If it acts twice, set mqtt.subscription-identifiers to together");
+              "gets a copy of a message for each Subscription Identifier, as Node-RED needs it. If it acts twice, set mqtt.stored-identifiers to together");
     }
   }
 
@@ -145,33 +123,17 @@ final class Outbound {
     retained.end();
     rights.end();
     window.end();
-    if (given != null) { // the oldest first, so that other members get them in order
-      for (GivenEntry.Ticket ticket : given.values()) {
-        budgets.chargeWindow(-ticket.heldBytes());
-        ticket.giveBack();
-      }
-      given = null;
-    }
+    groupMember.end();
     return backlog.end();
   }
 
-  /// Ends the connection, because MQTT has no other way to tell a consumer. Any thread.
-  void onQueueDeleted() {
-    loop.eventLoop()
-        .execute(
-            () -> {
-              if (session.isOpen()) {
-                connection.disconnect(
-                    ReasonCode.ADMINISTRATIVE_ACTION, "an operator has deleted the queue");
-              }
-            });
-  }
-
-  SessionStatus session() {
+  @Override
+  public SessionStatus session() {
     return session;
   }
 
-  String clientId() {
+  @Override
+  public String clientId() {
     return clientId;
   }
 
@@ -196,30 +158,44 @@ final class Outbound {
     return retained;
   }
 
+  FlowControl flow() {
+    return flow;
+  }
+
+  SubscriberAcks acks() {
+    return acks;
+  }
+
+  GroupMember groupMember() {
+    return groupMember;
+  }
+
+  @Override
+  public int load() {
+    return groupMember.load();
+  }
+
   // ---- new messages
 
-  /// Sends a message that matches one subscription.
-  DeliveryOutcome offer(Delivery delivery, Subscription subscriber) {
+  @Override
+  public DeliveryOutcome offer(Delivery delivery, Subscription subscription) {
     assert loop.inEventLoop();
     return offerWith(
         delivery,
-        Math.min(delivery.qos(), subscriber.qos),
-        subscriber.retainAsPublished && delivery.retain(), // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
-        subscriber.ids);
+        Math.min(delivery.qos(), subscription.qos),
+        subscription.retainAsPublished && delivery.retain(), // [MQTT-3.3.1-12] [MQTT-3.3.1-13]
+        subscription.ids);
   }
 
-  /// Collects the subscriptions that match a message, for [#offerMerged].
-  ///
-  /// @param messageStamp identifies the message
-  /// @return whether this is the first subscription for this message
-  boolean merge(long messageStamp, Subscription subscriber) {
+  @Override
+  public boolean merge(long messageStamp, Subscription subscription) {
     assert loop.inEventLoop();
     boolean isFirst = stamp != messageStamp;
     stamp = messageStamp;
     if (isFirst) {
-      merged.beginWith(subscriber);
+      merged.beginWith(subscription);
     } else {
-      merged.add(subscriber);
+      merged.add(subscription);
     }
     if (separateCopies) {
       if (isFirst) {
@@ -227,19 +203,19 @@ final class Outbound {
       }
       mergedById
           .computeIfAbsent(
-              subscriber.subscription.id(), unused -> new Overlap().beginWith(subscriber))
-          .addOptions(subscriber);
+              subscription.stored.id(), unused -> new Overlap().beginWith(subscription))
+          .addOptions(subscription);
     }
     return isFirst;
   }
 
-  /// The QoS with which [#offerMerged] sends the message.
-  int mergedQos(Delivery delivery) {
+  @Override
+  public int mergedQos(Delivery delivery) {
     return persistent ? 0 : merged.qos(delivery);
   }
 
-  /// Sends a message for all subscriptions that [#merge] has collected.
-  DeliveryOutcome offerMerged(Delivery delivery) {
+  @Override
+  public DeliveryOutcome offerMerged(Delivery delivery) {
     assert loop.inEventLoop();
     if (!separateCopies) {
       return offerCopy(delivery, merged);
@@ -268,64 +244,9 @@ final class Outbound {
     return sendOrWait(delivery, persistent ? 0 : qos, retain, ids, null, null);
   }
 
-  /// Sends a message to this session as the chosen member of a shared group. If the session has
-  /// ended, another member is chosen. If the session gets such messages from its queue, the group
-  /// now has a queue too, and the message goes there.
-  DeliveryOutcome offerToMember(Delivery delivery, Subscription member) {
-    assert loop.inEventLoop();
-    if (!session.isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
-      List<Message> copy = List.of(delivery.message());
-      SubscriptionFilter filter = member.subscription.filter();
-      // Later, because the current message is still in use.
-      loop.eventLoop().execute(() -> distributor.passOn(copy, filter));
-      return DeliveryOutcome.QUEUED;
-    }
-    int qos = Math.min(delivery.qos(), member.qos);
-    boolean retain = member.retainAsPublished && delivery.retain();
-    return sendOrWait(delivery, persistent ? 0 : qos, retain, member.ids, member, null);
-  }
-
-  /// Sends a QoS 1 or 2 entry of a shared queue to this transient session.
-  void offerGiven(GivenEntry one) {
-    assert loop.inEventLoop();
-    if (!session.isOpen()) {
-      one.ticket().giveBack();
-      return;
-    }
-    QueueEntry entry = one.entry();
-    Subscription member = one.member();
-    boolean retain = member.retainAsPublished && entry.retain();
-    Delivery delivery = deliveryOf(entry.message());
-    int qos = Math.min(entry.qos(), member.qos);
-    if (mustReturn(one)
-        || sendOrWait(delivery, qos, retain, member.ids, member, one) == DeliveryOutcome.DROPPED) {
-      noteLoad(); // first, so that the entry does not come here again at once
-      one.onNotSent();
-    }
-  }
-
-  /// Whether an entry of a named queue must go back, because the access rules have changed, or
-  /// because it has expired. The dispatcher then decides about it.
-  private boolean mustReturn(@Nullable GivenEntry one) {
-    if (one == null || !one.isNamed()) {
-      return false;
-    }
-    Message message = one.entry().message();
-    return holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
-  }
-
-  /// Gives a message of a shared group to another member, if the group no longer has a queue that
-  /// it could return to.
-  void passOnWithoutQueue(Message message, SubscriptionFilter filter) {
-    if (!distributor.router().hasQueue(filter)) {
-      loop.eventLoop().execute(() -> distributor.chooseAgain(message, filter));
-    }
-  }
-
-  /// This transient session has finished with an entry that came through its queue.
-  void acknowledgeMoved(long sequence) {
-    assert loop.inEventLoop();
-    queue.acknowledge(sequence);
+  @Override
+  public DeliveryOutcome offerToMember(Delivery delivery, Subscription member) {
+    return groupMember.offer(delivery, member);
   }
 
   /// The store has added an entry to the session's queue, or passes on a QoS 0 message.
@@ -375,10 +296,10 @@ final class Outbound {
   }
 
   /// Whether a message of this QoS would be sent at once.
-  private boolean isReadyFor(int qos) {
+  boolean isReadyFor(int qos) {
     return !out.isBlocked()
         && backlog.isEmpty(qos)
-        && (qos == 0 || queue.waiting() == 0 && hasRoom());
+        && (qos == 0 || queue.waiting() == 0 && flow.hasRoom());
   }
 
   /// Sends a message of a stream that does not go through the session's queue.
@@ -399,7 +320,7 @@ final class Outbound {
 
   /// @param member the chosen member of a shared group, or null
   /// @param from the entry of a shared queue, or null
-  private DeliveryOutcome sendOrWait(
+  DeliveryOutcome sendOrWait(
       Delivery delivery,
       int qos,
       boolean retain,
@@ -417,20 +338,19 @@ final class Outbound {
       if (qos == 0) {
         return writer.send(delivery, 0, retain, false, 0, ids);
       }
-      if (backlog.isEmpty(1) && hasRoom()) {
+      if (backlog.isEmpty(1) && flow.hasRoom()) {
         return sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
       }
     }
     long now = loop.nowMillis();
     // What waits only for the pace must not be dropped for that.
-    int besidesLimit =
-        persistent || out.isBlocked() || pace.hasMeasuredRoom() ? 0 : windowMax - window.inFlight();
+    int besidesLimit = persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
     if (!backlog.add(
         new Waiting(delivery.message(), qos, retain, ids, member, from, now), besidesLimit)) {
       return DeliveryOutcome.DROPPED;
     }
     timer.onLag();
-    noteLoad();
+    groupMember.noteLoad();
     return DeliveryOutcome.QUEUED;
   }
 
@@ -451,7 +371,7 @@ final class Outbound {
     if (wakeReplays != null) {
       wakeReplays.run();
     }
-    noteLoad();
+    groupMember.noteLoad();
   }
 
   private void drainBacklog() {
@@ -466,12 +386,12 @@ final class Outbound {
         timer.tellIfSlow(next.sinceMillis(), message.topic());
       }
     }
-    while (!backlog.isEmpty(1) && hasRoom() && !out.isBlocked()) {
+    while (!backlog.isEmpty(1) && flow.hasRoom() && !out.isBlocked()) {
       long position = backlog.firstPosition();
       Waiting next = backlog.remove(1);
       Message message = next.message();
       DeliveryOutcome outcome = DeliveryOutcome.DROPPED;
-      if (!mustReturn(next.given())
+      if (!groupMember.mustReturn(next.given())
           && !retained.isOutdatedSnapshot(message, position)
           && !dropIfExpired(message)
           && !dropIfHeldBack(message, next.qos())) {
@@ -513,19 +433,12 @@ final class Outbound {
     return false;
   }
 
-  /// Whether a QoS 1 or 2 message is neither forbidden nor too large for the client. Any thread.
-  ///
-  /// @param ids the subscription identifiers that it would have
-  boolean accepts(Message message, int[] ids) {
-    return !holdsBack(message.topic()) && writer.fits(message, ids);
-  }
-
   /// Whether the access rules forbid the client to receive this topic.
   boolean holdsBack(String topic) {
     return rights.holdsBack(topic);
   }
 
-  // ---- writing
+  // ---- messages in flight
 
   /// Sends a QoS 1 or 2 message to a transient session, and assigns its packet ID.
   private DeliveryOutcome sendInWindow(
@@ -542,7 +455,7 @@ final class Outbound {
     if (outcome == DeliveryOutcome.SENT) {
       nextSequence = sequence + 1;
       String topic = budgets.hasWindowRoom() ? Timeline.shortened(delivery.topic()) : null;
-      onSent(
+      flow.onSent(
           sequence,
           packetId,
           qos == 1 ? State.SENT_QOS_1 : State.SENT_QOS_2,
@@ -550,189 +463,35 @@ final class Outbound {
           topic);
       timer.onSent(sequence, sinceMillis, delivery.topic());
       if (from != null) {
-        Map<Long, GivenEntry.Ticket> all = given;
-        if (all == null) {
-          all = new LinkedHashMap<>();
-          given = all;
-        }
-        GivenEntry.Ticket ticket = from.ticket();
-        all.put(sequence, ticket);
-        budgets.chargeWindow(ticket.heldBytes());
+        groupMember.onSent(sequence, from);
       } else if (member != null && qos == 1) { // never QoS 2 [MQTT-4.8.2-5]
         backlog.keep(
             sequence, new Waiting(delivery.message(), qos, retain, ids, member, null, sinceMillis));
       }
-      noteLoad();
+      groupMember.noteLoad();
     }
     return outcome;
   }
 
-  /// Adds a message to the window.
-  Sent onSent(long sequence, int packetId, State state, int payloadBytes, @Nullable String topic) {
-    Sent sent = window.add(sequence, packetId, state, loop.nowMillis(), payloadBytes, topic);
-    pace.onSent(sent);
-    return sent;
-  }
-
-  // ---- acknowledgements
-
-  void onPuback(int packetId) throws MalformedPacket {
-    assert loop.inEventLoop();
-    Sent sent = unacknowledged(packetId);
-    if (sent == null) {
-      return;
-    }
-    if (sent.state != State.SENT_QOS_1) {
-      throw wrongAck(PacketType.PUBACK, packetId, 2);
-    }
-    onAcknowledged(sent); // whatever its reason says [MQTT-4.4.0-2] [MQTT-4.8.2-6]
-  }
-
-  private @Nullable Sent unacknowledged(int packetId) {
-    Sent sent = window.get(packetId);
-    return sent == null || sent.state == State.DONE ? null : sent;
-  }
-
-  private static MalformedPacket wrongAck(PacketType ack, int packetId, int qos) {
-    return new MalformedPacket(
-        ReasonCode.PROTOCOL_ERROR,
-        "%s came for packet id %d, which is of a message of QoS %d".formatted(ack, packetId, qos));
-  }
-
-  void onPubrec(int packetId, int reasonCode) throws MalformedPacket {
-    assert loop.inEventLoop();
-    Sent sent = unacknowledged(packetId);
-    if (sent == null) {
-      // An error ends the exchange [MQTT-4.3.3-4]. Some clients repeat PUBREC after a reconnect. If
-      // they got PUBREL before the message comes again, they would take that for a new one.
-      if (reasonCode < 0x80 && !queue.sendsAgain()) {
-        int code = v5 ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;
-        out.writeAck(PacketType.PUBREL, packetId, code, version);
-      }
-      return;
-    }
-    if (sent.state == State.SENT_QOS_1) {
-      throw wrongAck(PacketType.PUBREC, packetId, 1);
-    }
-    if (sent.state == State.RELEASED) {
-      out.writeAck(PacketType.PUBREL, packetId, 0, version);
-      return;
-    }
-    if (reasonCode >= 0x80) {
-      onAcknowledged(sent);
-      return;
-    }
-    sent.state = State.RELEASED;
-    if (!persistent) {
-      out.writeAck(PacketType.PUBREL, packetId, 0, version); // [MQTT-4.3.3-4]
-      return;
-    }
-    loop.lane()
-        .submit(
-            new Command.PubrecReceived(clientId, session.epoch(), sent.sequence),
-            outcome -> {
-              if (session.isOpen() && outcome instanceof Outcome.Found) {
-                out.writeAck(PacketType.PUBREL, packetId, 0, version);
-              }
-            });
-  }
-
-  void onPubcomp(int packetId) {
-    assert loop.inEventLoop();
-    Sent sent = unacknowledged(packetId);
-    if (sent != null && sent.state == State.RELEASED) {
-      onAcknowledged(sent);
-    }
-  }
-
   /// The client has received the message completely.
-  private void onAcknowledged(Sent sent) {
+  void onAcknowledged(Sent sent) {
     long sequence = sent.sequence;
-    pace.onAnswer(sent, loop.nowMillis());
-    window.finish(sent);
+    flow.onAcknowledged(sent);
     timer.onAcknowledged(sequence);
     if (persistent) {
       queue.onAcknowledged(sent);
     } else {
       window.free(sent);
       backlog.onAcknowledged(sequence);
-      GivenEntry.Ticket from = given == null ? null : given.remove(sequence);
-      if (from != null) {
-        budgets.chargeWindow(-from.heldBytes());
-        from.acknowledge();
-      }
+      groupMember.onAcknowledged(sequence);
     }
-    noteLoad();
+    groupMember.noteLoad();
     if (backlog.size() > 0 || queue.waiting() > 0 || !retained.isDone() || wakeReplays != null) {
       drain();
     }
   }
 
-  // ---- waiting and unacknowledged messages
-
-  int windowMax() {
-    return windowMax;
-  }
-
-  int roomInWindow() {
-    int room = windowMax - window.inFlight();
-    return isPaced ? Math.min(room, pace.room()) : room;
-  }
-
-  /// Whether a QoS 1 or 2 message may be sent. If only the pace forbids it, [#drain] runs later.
-  boolean hasRoom() {
-    if (window.inFlight() >= windowMax || !window.hasFreeId()) {
-      return false;
-    }
-    if (pace.hasMeasuredRoom() || budgets.hasWindowRoom() && (!isPaced || pace.room() > 0)) {
-      return true;
-    }
-    if (!waitsForPace) {
-      waitsForPace = true;
-      var unused =
-          loop.eventLoop().schedule(this::onWaited, Pace.SILENCE_MILLIS, TimeUnit.MILLISECONDS);
-    }
-    return false;
-  }
-
-  private void onWaited() {
-    waitsForPace = false;
-    loop.updateTime();
-    if (out.isAllTaken()) {
-      pace.onWaited(loop.nowMillis());
-    }
-    drain();
-  }
-
-  int inFlightMessages() {
-    return window.inFlight();
-  }
-
-  /// The unacknowledged messages, oldest first.
-  List<InFlight> inFlight(int most) {
-    assert loop.inEventLoop();
-    return window.unacknowledged().stream().limit(most).map(this::described).toList();
-  }
-
-  /// Whether stuck messages fill the window.
-  boolean isStalled() {
-    return window.inFlight() >= windowMax && described(window.unacknowledged().getLast()).stuck();
-  }
-
-  private InFlight described(Sent sent) {
-    boolean released = sent.state == State.RELEASED;
-    boolean stuck =
-        loop.nowMillis() - sent.millis >= STUCK_MILLIS
-            || !released && pace.readSince(sent) >= STUCK_MESSAGES;
-    return new InFlight(
-        sent.sequence,
-        sent.packetId,
-        sent.state == State.SENT_QOS_1 ? 1 : 2,
-        released,
-        sent.topic,
-        sent.payloadBytes,
-        stuck);
-  }
+  // ---- waiting messages
 
   /// The position of the first waiting QoS 1 or 2 message, see [RetainedOrder].
   long firstWaiting() {
@@ -773,44 +532,5 @@ final class Outbound {
       }
     }
     timer.tellIfSlow();
-  }
-
-  /// The number of messages on the way to this client. Any thread.
-  int load() {
-    return load;
-  }
-
-  /// How many more entries of shared queues this client can take. Any thread.
-  int credit() {
-    return credit;
-  }
-
-  /// Whether a QoS 1 or 2 message would have to wait, for members of shared groups. Any thread.
-  boolean isBusy() {
-    return isBusy;
-  }
-
-  /// Keeps [#load()] up to date from now on, because the session is a member of a shared group.
-  void tellLoad(SubscriptionFilter filter) {
-    if (shared.isEmpty()) {
-      shared = new ArrayList<>(1);
-    }
-    if (!shared.contains(filter)) {
-      shared.add(filter);
-    }
-    noteLoad();
-  }
-
-  void noteLoad() {
-    if (shared.isEmpty()) {
-      return;
-    }
-    isBusy = !isReadyFor(1);
-    load = (int) Math.min(Integer.MAX_VALUE, window.inFlight() + laggingMessages());
-    int waiting = budgets.hasWindowRoom() ? load - window.inFlight() : load;
-    credit = Math.min(windowMax - load, MEMBER_WAITING_MAX - waiting);
-    for (int i = 0; i < shared.size(); i++) {
-      dispatchers.onLoad(shared.get(i));
-    }
   }
 }

@@ -128,7 +128,7 @@ final class QueueSender implements Loop.Buffered {
     timer.onSent(sequence, loop.nowMillis(), entry.message().topic());
     if (!caughtUp || !canSend() || !send(entry)) {
       timer.onLag();
-      outbound.noteLoad();
+      outbound.groupMember().noteLoad();
     }
   }
 
@@ -144,7 +144,7 @@ final class QueueSender implements Loop.Buffered {
   private boolean canSend() {
     return next < knownEnd
         && (awaitedId == 0 || window.get(awaitedId) == null)
-        && outbound.hasRoom()
+        && outbound.flow().hasRoom()
         && !out.isBlocked()
         && !outbound.hasWaitingQos0();
   }
@@ -153,7 +153,7 @@ final class QueueSender implements Loop.Buffered {
   ///
   /// @return the number of entries requested; 0: the session cannot use a page any more
   private int read() {
-    int most = Math.min(PAGE_ENTRIES, outbound.roomInWindow());
+    int most = Math.min(PAGE_ENTRIES, outbound.flow().roomInWindow());
     if (!session.isOpen() || most <= 0) {
       busy = false;
       return 0;
@@ -181,7 +181,7 @@ final class QueueSender implements Loop.Buffered {
     if (page.isEmpty()) { // all of them were dropped
       next = Math.max(next, known);
       timer.onAllDropped();
-      outbound.noteLoad();
+      outbound.groupMember().noteLoad();
     }
     outbound.drain();
   }
@@ -203,7 +203,7 @@ final class QueueSender implements Loop.Buffered {
     }
     if (entry.released()) {
       next = sequence + 1;
-      outbound.onSent(sequence, packetId, State.RELEASED, message.payload().length, null);
+      outbound.flow().onSent(sequence, packetId, State.RELEASED, message.payload().length, null);
       out.writeAck(PacketType.PUBREL, packetId, 0, session.client().version()); // [MQTT-4.3.3-6]
       return true;
     }
@@ -227,7 +227,7 @@ final class QueueSender implements Loop.Buffered {
     } else {
       outbound.retained().repeatNewer(message, sequence, entry.retain(), entry.subscriptionIds());
     }
-    outbound.noteLoad();
+    outbound.groupMember().noteLoad();
     return true;
   }
 
@@ -250,7 +250,8 @@ final class QueueSender implements Loop.Buffered {
       return false;
     }
     State state = entry.qos() == 1 ? State.SENT_QOS_1 : State.SENT_QOS_2;
-    Sent sent = outbound.onSent(entry.sequence(), packetId, state, message.payload().length, null);
+    Sent sent =
+        outbound.flow().onSent(entry.sequence(), packetId, state, message.payload().length, null);
     sent.storedBytes = message.bytes();
     aheadBytes += sent.storedBytes;
     return true;

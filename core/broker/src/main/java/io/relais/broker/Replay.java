@@ -54,14 +54,14 @@ final class Replay {
   private long low;
   private long high = Long.MAX_VALUE;
 
-  Replay(Replays replays, Streams streams, Subscription subscriber) {
+  Replay(Outbound outbound, Replays replays, Streams streams, Subscription subscriber) {
     this.streams = streams;
     this.subscriber = subscriber;
     this.replays = replays;
-    this.outbound = subscriber.outbound;
+    this.outbound = outbound;
     this.session = subscriber.session();
     this.loop = session.loop();
-    this.filter = subscriber.subscription.filter();
+    this.filter = subscriber.stored.filter();
   }
 
   /// If a client subscribes again, only the options change.

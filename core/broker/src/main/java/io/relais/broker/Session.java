@@ -244,7 +244,7 @@ final class Session {
         expirySeconds,
         subscriptions.count(),
         outbound.waitingMessages(),
-        outbound.inFlightMessages(),
+        outbound.flow().inFlightMessages(),
         traffic == null ? 0 : traffic.messagesPerSecond(status.loop().nowMillis()),
         traffic == null ? 0 : traffic.bytesPerSecond(status.loop().nowMillis()));
   }

@@ -106,7 +106,7 @@ final class SessionClaim {
                 said.cleanStart(),
                 wanted.isPersistent(),
                 wanted.expirySeconds(),
-                wanted.outbound().windowMax(),
+                wanted.outbound().flow().windowMax(),
                 will == null ? null : stored(will, wanted.clientId()),
                 wanted.outbound().wantsSeparateCopies() && store.format() >= ClusterFormats.FOURTH),
             outcome -> onAnswer(outcome, wanted, opening));

@@ -87,7 +87,7 @@ final class SessionSubscriptions {
   /// In the order in which they were made.
   List<StoredSubscription> all() {
     assert loop.inEventLoop();
-    return byFilter.values().stream().map(one -> one.subscription).toList();
+    return byFilter.values().stream().map(one -> one.stored).toList();
   }
 
   int replayCount() {
@@ -131,7 +131,7 @@ final class SessionSubscriptions {
 
   /// A member that may not have its subscription would take messages from its group, and drop them.
   private void joinOrLeave(Subscription member) {
-    SubscriptionFilter filter = member.subscription.filter();
+    SubscriptionFilter filter = member.stored.filter();
     if (!filter.isShared()) {
       return;
     }
@@ -223,7 +223,7 @@ final class SessionSubscriptions {
     for (StoredSubscription one : wanted) {
       Subscription there = byFilter.get(one.filter());
       if (there == null
-          || !there.subscription.equals(one)
+          || !there.stored.equals(one)
           || one.filter().kind() != SubscriptionFilter.Kind.PLAIN) {
         return false;
       }
@@ -450,7 +450,7 @@ final class SessionSubscriptions {
     } else if (filter.kind() == SubscriptionFilter.Kind.QUEUE) {
       dispatchers.onMembers(filter);
       if (!store.durable().hasQueue(filter)) {
-        outbound.onQueueDeleted();
+        outbound.groupMember().onQueueDeleted();
       }
     }
   }
@@ -550,7 +550,7 @@ final class SessionSubscriptions {
     if (isCounted(filter)) {
       longFilters.giveBack(LongNames.bytesOf(filter));
     }
-    events.unsubscribed(loop, session.client(), subscriber.subscription);
+    events.unsubscribed(loop, session.client(), subscriber.stored);
     outbound.retained().stop(filter);
     return true;
   }
@@ -587,13 +587,14 @@ final class SessionSubscriptions {
       }
       Replay replay =
           replays.computeIfAbsent(
-              filter, unused -> new Replay(replaysOfLoop, store.replayStreams(), subscriber));
+              filter,
+              unused -> new Replay(outbound, replaysOfLoop, store.replayStreams(), subscriber));
       replay.renew(subscriber);
       replaysOfLoop.add(replay);
       return;
     }
     if (shared) {
-      outbound.tellLoad(filter);
+      outbound.groupMember().tellLoad(filter);
       joinOrLeave(subscriber);
       if (before != null) {
         tree.leave(before);
@@ -609,7 +610,7 @@ final class SessionSubscriptions {
   }
 
   private void detach(Subscription subscriber) {
-    SubscriptionFilter filter = subscriber.subscription.filter();
+    SubscriptionFilter filter = subscriber.stored.filter();
     loop.counters().increment(Counter.SUBSCRIPTIONS_ENDED);
     if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
       replaysOfLoop.remove(requireNonNull(replays.remove(filter)));

@@ -154,7 +154,7 @@ final class SharedGroup {
 
   /// The work of a member, including entries that a dispatcher has just sent.
   private static int load(Subscription member) {
-    return member.outbound.load() + member.onTheWay;
+    return member.subscriber.load() + member.onTheWay;
   }
 
   /// Chooses one of all members in a cluster.

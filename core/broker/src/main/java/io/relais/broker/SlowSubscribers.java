@@ -240,7 +240,7 @@ final class SlowSubscribers {
         one == null ? 0 : one.times,
         waiting,
         outbound == null ? 0 : outbound.waitingMessages(),
-        outbound == null ? 0 : outbound.inFlightMessages(),
+        outbound == null ? 0 : outbound.flow().inFlightMessages(),
         lag == null ? 0 : waiting - lag.waitingBefore,
         lag == null ? 0 : nowMillis - lag.sinceMillisBefore,
         one == null ? nowMillis : one.atMillis);

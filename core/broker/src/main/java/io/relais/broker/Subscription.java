@@ -7,8 +7,8 @@ import io.relais.storage.StoredSubscription;
 ///
 /// Owner: the session's loop. Any thread may read the final fields.
 final class Subscription {
-  final Outbound outbound;
-  final StoredSubscription subscription;
+  final Subscriber subscriber;
+  final StoredSubscription stored;
   final int qos;
   final boolean noLocal;
   final boolean retainAsPublished;
@@ -27,16 +27,16 @@ final class Subscription {
   /// the dispatcher's loop changes it. For others it is an estimate.
   int onTheWay;
 
-  Subscription(Outbound outbound, StoredSubscription subscription) {
-    this.outbound = outbound;
-    this.subscription = subscription;
-    this.qos = subscription.qos();
-    this.noLocal = subscription.noLocal();
-    this.retainAsPublished = subscription.retainAsPublished();
-    this.ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
+  Subscription(Subscriber subscriber, StoredSubscription stored) {
+    this.subscriber = subscriber;
+    this.stored = stored;
+    this.qos = stored.qos();
+    this.noLocal = stored.noLocal();
+    this.retainAsPublished = stored.retainAsPublished();
+    this.ids = stored.id() == 0 ? QueueEntry.NO_IDS : new int[] {stored.id()};
   }
 
   SessionStatus session() {
-    return outbound.session();
+    return subscriber.session();
   }
 }

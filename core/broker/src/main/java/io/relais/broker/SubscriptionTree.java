@@ -205,7 +205,7 @@ final class SubscriptionTree {
   }
 
   synchronized void join(Subscription member) {
-    SubscriptionFilter shared = member.subscription.filter();
+    SubscriptionFilter shared = member.stored.filter();
     String filter = shared.filter();
     Leaf before = tree.get(filter);
     Leaf leaf = before == null ? empty : before;
@@ -225,7 +225,7 @@ final class SubscriptionTree {
   }
 
   synchronized void leave(Subscription member) {
-    SubscriptionFilter shared = member.subscription.filter();
+    SubscriptionFilter shared = member.stored.filter();
     String filter = shared.filter();
     Leaf leaf = tree.get(filter);
     if (leaf == null) {

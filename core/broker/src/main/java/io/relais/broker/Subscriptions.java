@@ -385,7 +385,7 @@ public final class Subscriptions {
 
   /// Which of these clients get no more messages of QoS 1 and 2, because they acknowledge none.
   public CompletableFuture<Set<String>> stalled(List<String> clientIds) {
-    return those(clientIds, Outbound::isStalled);
+    return those(clientIds, outbound -> outbound.flow().isStalled());
   }
 
   private CompletableFuture<Set<String>> those(List<String> clientIds, Predicate<Outbound> wanted) {

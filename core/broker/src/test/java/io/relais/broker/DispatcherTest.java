@@ -123,7 +123,7 @@ class DispatcherTest {
     assertThat(member.payloads()).containsExactly("a");
     assertThat(removing()).isEmpty();
 
-    member.outbound.onPuback(1);
+    member.outbound.acks().onPuback(1);
 
     assertThat(member.payloads()).containsExactly("b");
     assertThat(removing()).containsExactly(0L);
@@ -150,7 +150,7 @@ class DispatcherTest {
     enqueue(1, "a", "b");
     begin(GROUP);
     assertThat(leaving.payloads()).containsExactly("a", "b");
-    leaving.outbound.onPuback(1);
+    leaving.outbound.acks().onPuback(1);
     var staying = node.connect("staying");
     staying.subscribe(GROUP, 1);
 

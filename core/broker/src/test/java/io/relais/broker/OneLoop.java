@@ -223,7 +223,7 @@ final class OneLoop implements AutoCloseable {
           new Subscription(outbound, new StoredSubscription(filter, qos, false, false, 0, 0));
       subscription.isAnswered = true;
       if (filter.isShared()) {
-        outbound.tellLoad(filter);
+        outbound.groupMember().tellLoad(filter);
         tree.join(subscription);
         dispatchers.onMembers(filter);
       } else {
@@ -237,7 +237,7 @@ final class OneLoop implements AutoCloseable {
       session.end();
       var _ = outbound.end();
       tree.leave(member);
-      dispatchers.onMembers(member.subscription.filter());
+      dispatchers.onMembers(member.stored.filter());
     }
 
     /// Ends the turn, and returns what the client has got since the last call.

@@ -43,7 +43,8 @@ class OutboundTest {
   }
 
   private static DeliveryOutcome offer(Subscription to, Message message) {
-    return to.outbound.offer(to.outbound.deliveryOf(message), to);
+    var outbound = (Outbound) to.subscriber;
+    return outbound.offer(outbound.deliveryOf(message), to);
   }
 
   @Test
@@ -67,7 +68,7 @@ class OutboundTest {
     assertThat(offer(subscription, "b", 1)).isEqualTo(DeliveryOutcome.QUEUED);
     assertThat(client.payloads()).containsExactly("a");
 
-    client.outbound.onPuback(1);
+    client.outbound.acks().onPuback(1);
 
     assertThat(client.payloads()).containsExactly("b");
   }
@@ -80,8 +81,8 @@ class OutboundTest {
       offer(subscription, payload, 1);
     }
 
-    client.outbound.onPuback(1);
-    client.outbound.onPuback(2);
+    client.outbound.acks().onPuback(1);
+    client.outbound.acks().onPuback(2);
 
     assertThat(client.payloads()).containsExactly("a", "c", "d");
     assertThat(node.count(Counter.DROPPED_QUEUE_FULL)).isEqualTo(1);
@@ -114,7 +115,7 @@ class OutboundTest {
     offer(subscription, OneLoop.message("b", 1, node.nowMillis + 1_000));
 
     node.pass(2_000);
-    client.outbound.onPuback(1);
+    client.outbound.acks().onPuback(1);
 
     assertThat(client.payloads()).containsExactly("a");
     assertThat(node.count(Counter.DROPPED_EXPIRED)).isEqualTo(1);
@@ -128,7 +129,7 @@ class OutboundTest {
     offer(subscription, "x".repeat(20), 1);
 
     assertThat(client.received()).isEmpty();
-    assertThat(client.outbound.inFlightMessages()).isZero();
+    assertThat(client.outbound.flow().inFlightMessages()).isZero();
     assertThat(node.count(Counter.DROPPED_TOO_LARGE)).isEqualTo(1);
   }
 
@@ -140,10 +141,10 @@ class OutboundTest {
     offer(subscription, "b", 2);
     assertThat(client.payloads()).containsExactly("a");
 
-    client.outbound.onPubrec(1, 0);
+    client.outbound.acks().onPubrec(1, 0);
     assertThat(client.received())
         .containsExactly(new Packet.Pubrel(1, ReasonCode.SUCCESS, Properties.NONE));
-    client.outbound.onPubcomp(1);
+    client.outbound.acks().onPubcomp(1);
 
     assertThat(client.payloads()).containsExactly("b");
   }
@@ -153,7 +154,7 @@ class OutboundTest {
     var client = connect(Properties.NONE);
     offer(client.subscribe("t", 2), "a", 2);
 
-    assertThatThrownBy(() -> client.outbound.onPuback(1))
+    assertThatThrownBy(() -> client.outbound.acks().onPuback(1))
         .isInstanceOfSatisfying(
             MalformedPacket.class,
             e -> assertThat(e.reason()).isEqualTo(ReasonCode.PROTOCOL_ERROR));
@@ -187,8 +188,8 @@ class OutboundTest {
         .extracting(one -> ((Packet.Publish) one).dup())
         .containsExactly(true, false);
 
-    client.outbound.onPuback(1);
-    client.outbound.onPuback(2);
+    client.outbound.acks().onPuback(1);
+    client.outbound.acks().onPuback(2);
     node.runTasks();
 
     assertThat(node.lane.commands())
@@ -207,7 +208,7 @@ class OutboundTest {
 
     Map<SubscriptionFilter, List<Message>> unsent = client.outbound.end();
 
-    assertThat(unsent).containsExactly(Map.entry(member.subscription.filter(), messages));
+    assertThat(unsent).containsExactly(Map.entry(member.stored.filter(), messages));
   }
 
   @Test
@@ -231,15 +232,15 @@ class OutboundTest {
     Subscription subscription = client.subscribe("t", 2);
     IntStream.range(0, 70).forEach(_ -> offer(subscription, "a", 2));
     for (int packetId = 1; packetId <= Pace.LEAST; packetId++) {
-      client.outbound.onPubrec(packetId, 0);
+      client.outbound.acks().onPubrec(packetId, 0);
     }
 
     for (int packetId = 1; packetId <= Pace.LEAST; packetId++) {
       node.pass(40);
-      client.outbound.onPubcomp(packetId);
+      client.outbound.acks().onPubcomp(packetId);
     }
 
-    assertThat(client.outbound.inFlightMessages()).isBetween(1, Pace.LEAST);
+    assertThat(client.outbound.flow().inFlightMessages()).isBetween(1, Pace.LEAST);
   }
 
   @ParameterizedTest
@@ -340,7 +341,7 @@ class OutboundTest {
 
     node.lane.answer(
         new Outcome.Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, ""));
-    client.outbound.onPuback(1);
+    client.outbound.acks().onPuback(1);
     assertThat(client.payloads()).containsExactly("a");
     assertThat(node.lane.hasReads()).isFalse();
 
@@ -355,7 +356,7 @@ class OutboundTest {
     client.outbound.open(
         new Outcome.Claimed(1, true, List.of(), 0, 30, 30, Map.of(), new BitSet(), false));
 
-    client.outbound.onPubrec(25, 0);
+    client.outbound.acks().onPubrec(25, 0);
 
     assertThat(client.received()).isEmpty();
   }
@@ -364,10 +365,10 @@ class OutboundTest {
   void a_client_is_stalled_when_all_its_places_have_waited_for_30_seconds() throws MalformedPacket {
     var client = connect(OneLoop.receiveMaximum(1));
     offer(client.subscribe("t", 1), "a", 1);
-    assertThat(client.outbound.isStalled()).isFalse();
+    assertThat(client.outbound.flow().isStalled()).isFalse();
 
     node.pass(30_000);
 
-    assertThat(client.outbound.isStalled()).isTrue();
+    assertThat(client.outbound.flow().isStalled()).isTrue();
   }
 }

@@ -76,8 +76,8 @@ class RetainedOrderTest {
 
   /// Acknowledges every message, and returns all that the client gets.
   private List<String> acknowledgeAll() throws MalformedPacket {
-    while (client.outbound.inFlightMessages() > 0) {
-      client.outbound.onPuback(client.outbound.inFlight(1).getFirst().packetId());
+    while (client.outbound.flow().inFlightMessages() > 0) {
+      client.outbound.acks().onPuback(client.outbound.flow().inFlight(1).getFirst().packetId());
       while (node.lane.hasReads()) {
         node.lane.answerRead(queue);
       }

@@ -1,0 +1,127 @@
+package io.relais.broker;
+
+import io.relais.broker.Window.Sent;
+import io.relais.broker.Window.State;
+import io.relais.broker.view.InFlight;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a client may get another QoS 1 or 2 message, from its [Window] and its [Pace],
+/// and recognizes messages that are stuck in flight.
+///
+/// Owner: the session's loop.
+final class FlowControl {
+  /// A message counts as stuck after this time, or when this many later messages were acknowledged.
+  private static final long STUCK_MILLIS = 30_000;
+
+  private static final int STUCK_MESSAGES = 100;
+
+  private final Outbound outbound;
+  private final Loop loop;
+  private final Outbox out;
+  private final LoopBudgets budgets;
+  private final Window window;
+  private final int windowMax;
+  private final boolean isPaced;
+  private final Pace pace = new Pace();
+  private boolean waitsForPace;
+
+  FlowControl(
+      Outbound outbound,
+      Outbox out,
+      LoopBudgets budgets,
+      Window window,
+      int windowMax,
+      boolean isPaced) {
+    this.outbound = outbound;
+    this.loop = outbound.session().loop();
+    this.out = out;
+    this.budgets = budgets;
+    this.window = window;
+    this.windowMax = windowMax;
+    this.isPaced = isPaced;
+  }
+
+  /// Whether a QoS 1 or 2 message may be sent. If only the pace forbids it, [Outbound#drain] runs
+  /// later.
+  boolean hasRoom() {
+    if (window.inFlight() >= windowMax || !window.hasFreeId()) {
+      return false;
+    }
+    if (pace.hasMeasuredRoom() || budgets.hasWindowRoom() && (!isPaced || pace.room() > 0)) {
+      return true;
+    }
+    if (!waitsForPace) {
+      waitsForPace = true;
+      var unused =
+          loop.eventLoop().schedule(this::onWaited, Pace.SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    return false;
+  }
+
+  private void onWaited() {
+    waitsForPace = false;
+    loop.updateTime();
+    if (out.isAllTaken()) {
+      pace.onWaited(loop.nowMillis());
+    }
+    outbound.drain();
+  }
+
+  int windowMax() {
+    return windowMax;
+  }
+
+  int roomInWindow() {
+    int room = windowMax - window.inFlight();
+    return isPaced ? Math.min(room, pace.room()) : room;
+  }
+
+  /// The free slots of the window that only the pace keeps from being used.
+  int slotsWithheldByPace() {
+    return pace.hasMeasuredRoom() ? 0 : windowMax - window.inFlight();
+  }
+
+  /// Adds a message to the window.
+  Sent onSent(long sequence, int packetId, State state, int payloadBytes, @Nullable String topic) {
+    Sent sent = window.add(sequence, packetId, state, loop.nowMillis(), payloadBytes, topic);
+    pace.onSent(sent);
+    return sent;
+  }
+
+  void onAcknowledged(Sent sent) {
+    pace.onAnswer(sent, loop.nowMillis());
+    window.finish(sent);
+  }
+
+  int inFlightMessages() {
+    return window.inFlight();
+  }
+
+  /// The unacknowledged messages, oldest first.
+  List<InFlight> inFlight(int most) {
+    assert loop.inEventLoop();
+    return window.unacknowledged().stream().limit(most).map(this::described).toList();
+  }
+
+  /// Whether stuck messages fill the window.
+  boolean isStalled() {
+    return window.inFlight() >= windowMax && described(window.unacknowledged().getLast()).stuck();
+  }
+
+  private InFlight described(Sent sent) {
+    boolean released = sent.state == State.RELEASED;
+    boolean stuck =
+        loop.nowMillis() - sent.millis >= STUCK_MILLIS
+            || !released && pace.readSince(sent) >= STUCK_MESSAGES;
+    return new InFlight(
+        sent.sequence,
+        sent.packetId,
+        sent.state == State.SENT_QOS_1 ? 1 : 2,
+        released,
+        sent.topic,
+        sent.payloadBytes,
+        stuck);
+  }
+}

@@ -1,0 +1,213 @@
+package io.relais.broker;
+
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Message;
+import io.relais.storage.QueueEntry;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A session as a member of shared groups. It takes their messages, returns those that the client
+/// does not acknowledge, and reports its load to the [Dispatcher] of each group.
+///
+/// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()], [#accepts]
+/// and [#onQueueDeleted]. Limits: [#WAITING_MAX].
+final class GroupMember {
+  /// This many messages from shared queues may wait for one member, in addition to those in flight.
+  private static final int WAITING_MAX = 256;
+
+  private final Outbound outbound;
+  private final ConnectionControl connection;
+  private final Loop loop;
+  private final Distributor distributor;
+  private final Dispatchers dispatchers;
+  private final LoopBudgets budgets;
+  private final QueueSender queue;
+
+  private volatile int load;
+  private volatile int credit;
+  private volatile boolean isBusy;
+  private List<SubscriptionFilter> groups = List.of();
+  private @Nullable Map<Long, GivenEntry.Ticket> tickets; // of the entries in flight, by sequence
+
+  GroupMember(
+      Outbound outbound,
+      ConnectionControl connection,
+      Distributor distributor,
+      Dispatchers dispatchers,
+      LoopBudgets budgets,
+      QueueSender queue) {
+    this.outbound = outbound;
+    this.connection = connection;
+    this.loop = outbound.session().loop();
+    this.distributor = distributor;
+    this.dispatchers = dispatchers;
+    this.budgets = budgets;
+    this.queue = queue;
+  }
+
+  /// Routing knows only the [Subscriber] interface, whose sole implementation is [Outbound].
+  static GroupMember of(Subscription subscription) {
+    return ((Outbound) subscription.subscriber).groupMember();
+  }
+
+  // ---- messages
+
+  /// Whether a QoS 1 or 2 message is neither forbidden nor too large for the client. Any thread.
+  ///
+  /// @param ids the subscription identifiers that it would have
+  boolean accepts(Message message, int[] ids) {
+    return !outbound.holdsBack(message.topic()) && outbound.writer().fits(message, ids);
+  }
+
+  /// Sends a message to this session as the chosen member of a shared group. If the session has
+  /// ended, another member is chosen. If the session gets such messages from its queue, the group
+  /// now has a queue too, and the message goes there.
+  DeliveryOutcome offer(Delivery delivery, Subscription member) {
+    assert loop.inEventLoop();
+    boolean persistent = outbound.session().isPersistent();
+    if (!outbound.session().isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
+      List<Message> copy = List.of(delivery.message());
+      SubscriptionFilter filter = member.stored.filter();
+      // Later, because the current message is still in use.
+      loop.eventLoop().execute(() -> distributor.passOn(copy, filter));
+      return DeliveryOutcome.QUEUED;
+    }
+    int qos = Math.min(delivery.qos(), member.qos);
+    boolean retain = member.retainAsPublished && delivery.retain();
+    return outbound.sendOrWait(delivery, persistent ? 0 : qos, retain, member.ids, member, null);
+  }
+
+  void offer(Message message, Subscription member) {
+    offer(outbound.deliveryOf(message), member);
+  }
+
+  /// Sends a QoS 1 or 2 entry of a shared queue to this transient session.
+  void offerGiven(GivenEntry assigned) {
+    assert loop.inEventLoop();
+    if (!outbound.session().isOpen()) {
+      assigned.ticket().giveBack();
+      return;
+    }
+    QueueEntry entry = assigned.entry();
+    Subscription member = assigned.member();
+    boolean retain = member.retainAsPublished && entry.retain();
+    Delivery delivery = outbound.deliveryOf(entry.message());
+    int qos = Math.min(entry.qos(), member.qos);
+    if (mustReturn(assigned)
+        || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned)
+            == DeliveryOutcome.DROPPED) {
+      noteLoad(); // first, so that the entry does not come here again at once
+      assigned.onNotSent();
+    }
+  }
+
+  /// Whether an entry of a named queue must go back, because the access rules have changed, or
+  /// because it has expired. The dispatcher then decides about it.
+  boolean mustReturn(@Nullable GivenEntry assigned) {
+    if (assigned == null || !assigned.isNamed()) {
+      return false;
+    }
+    Message message = assigned.entry().message();
+    return outbound.holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
+  }
+
+  void onSent(long sequence, GivenEntry entry) {
+    if (tickets == null) {
+      tickets = new LinkedHashMap<>();
+    }
+    GivenEntry.Ticket ticket = entry.ticket();
+    tickets.put(sequence, ticket);
+    budgets.chargeWindow(ticket.heldBytes());
+  }
+
+  void onAcknowledged(long sequence) {
+    GivenEntry.Ticket ticket = tickets == null ? null : tickets.remove(sequence);
+    if (ticket != null) {
+      budgets.chargeWindow(-ticket.heldBytes());
+      ticket.acknowledge();
+    }
+  }
+
+  /// Returns the unacknowledged entries, oldest first, so that other members get them in order.
+  void end() {
+    if (tickets != null) {
+      for (GivenEntry.Ticket ticket : tickets.values()) {
+        budgets.chargeWindow(-ticket.heldBytes());
+        ticket.giveBack();
+      }
+      tickets = null;
+    }
+  }
+
+  /// Gives a message of a shared group to another member, if the group no longer has a queue that
+  /// it could return to.
+  void passOnWithoutQueue(Message message, SubscriptionFilter filter) {
+    if (!distributor.router().hasQueue(filter)) {
+      loop.eventLoop().execute(() -> distributor.chooseAgain(message, filter));
+    }
+  }
+
+  /// This transient session has finished with an entry that came through its queue.
+  void acknowledgeMoved(long sequence) {
+    assert loop.inEventLoop();
+    queue.acknowledge(sequence);
+  }
+
+  /// Ends the connection, because MQTT has no other way to tell a consumer. Any thread.
+  void onQueueDeleted() {
+    loop.eventLoop()
+        .execute(
+            () -> {
+              if (outbound.session().isOpen()) {
+                connection.disconnect(
+                    ReasonCode.ADMINISTRATIVE_ACTION, "an operator has deleted the queue");
+              }
+            });
+  }
+
+  // ---- load
+
+  /// The number of messages on the way to this client. Any thread.
+  int load() {
+    return load;
+  }
+
+  /// How many more entries of shared queues this client can take. Any thread.
+  int credit() {
+    return credit;
+  }
+
+  /// Whether a QoS 1 or 2 message would have to wait, for members of shared groups. Any thread.
+  boolean isBusy() {
+    return isBusy;
+  }
+
+  /// Keeps [#load()] up to date from now on, because the session is a member of a shared group.
+  void tellLoad(SubscriptionFilter filter) {
+    if (groups.isEmpty()) {
+      groups = new ArrayList<>(1);
+    }
+    if (!groups.contains(filter)) {
+      groups.add(filter);
+    }
+    noteLoad();
+  }
+
+  void noteLoad() {
+    if (groups.isEmpty()) {
+      return;
+    }
+    int inFlight = outbound.flow().inFlightMessages();
+    isBusy = !outbound.isReadyFor(1);
+    load = (int) Math.min(Integer.MAX_VALUE, inFlight + outbound.laggingMessages());
+    int waiting = budgets.hasWindowRoom() ? load - inFlight : load;
+    credit = Math.min(outbound.flow().windowMax() - load, WAITING_MAX - waiting);
+    for (int i = 0; i < groups.size(); i++) {
+      dispatchers.onLoad(groups.get(i));
+    }
+  }
+}

@@ -1,0 +1,31 @@
+package io.relais.broker;
+
+/// A connected session, as the destination of routed messages.
+///
+/// Owner: the session's loop. Any thread may call [#session], [#clientId] and [#load].
+interface Subscriber {
+  SessionStatus session();
+
+  String clientId();
+
+  /// Sends a message that matches one subscription.
+  DeliveryOutcome offer(Delivery delivery, Subscription subscription);
+
+  /// Collects the subscriptions that match a message, for [#offerMerged].
+  ///
+  /// @param messageStamp identifies the message
+  /// @return whether this is the first subscription for this message
+  boolean merge(long messageStamp, Subscription subscription);
+
+  /// The QoS with which [#offerMerged] sends the message.
+  int mergedQos(Delivery delivery);
+
+  /// Sends a message for all subscriptions that [#merge] has collected.
+  DeliveryOutcome offerMerged(Delivery delivery);
+
+  /// Sends a message to this session as the chosen member of a shared group.
+  DeliveryOutcome offerToMember(Delivery delivery, Subscription member);
+
+  /// The number of waiting and unacknowledged messages, if the session is in a shared group.
+  int load();
+}
