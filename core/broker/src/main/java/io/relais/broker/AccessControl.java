@@ -230,10 +230,7 @@ public final class AccessControl {
           .filter(Objects::nonNull)
           .forEach(
               session ->
-                  session
-                      .loop()
-                      .eventLoop()
-                      .execute(() -> session.connection().admission().onBans(added)));
+                  session.loop().eventLoop().execute(() -> session.connection().onBans(added)));
       return;
     }
     eachConnection(one -> one.admission().onBans(added));

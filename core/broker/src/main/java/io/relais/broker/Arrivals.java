@@ -17,12 +17,14 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the links, each for its own node. Limits: while the [Inflow] is full, they are not read.
 final class Arrivals {
   private final List<Distributor> distributors;
+  private final List<Crossings> crossings; // by loop
   private final Barrier barrier;
   private final Bus bus;
   private final Inflow inflow = new Inflow();
 
-  Arrivals(List<Distributor> distributors, Barrier barrier, Bus bus) {
+  Arrivals(List<Distributor> distributors, List<Crossings> crossings, Barrier barrier, Bus bus) {
     this.distributors = distributors;
+    this.crossings = crossings;
     this.barrier = barrier;
     this.bus = bus;
   }
@@ -86,7 +88,7 @@ final class Arrivals {
 
   void onCrossed(RemoteNode from, int loop, long turn) {
     Distributor to = distributors.get(loop % distributors.size());
-    to.loop().eventLoop().execute(() -> to.crossings().onConfirmed(from, turn));
+    to.loop().eventLoop().execute(() -> crossings.get(to.loop().index()).onConfirmed(from, turn));
   }
 
   /// Makes the next message of a frame the loop's current one.

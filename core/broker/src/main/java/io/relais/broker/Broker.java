@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: the caller, who must close it.
 public final class Broker implements AutoCloseable {
   /// The client IDs of the bridges of this node begin with this. Other clients cannot use them.
-  public static final String BRIDGE_PREFIX = Opening.BRIDGE_PREFIX;
+  public static final String BRIDGE_PREFIX = ConnectionControl.BRIDGE_PREFIX;
 
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
   private static final long GOODBYE_MILLIS = 5_000;
@@ -128,7 +128,8 @@ public final class Broker implements AutoCloseable {
     system =
         new SystemTopics(
             store,
-            directory,
+            directory::size,
+            directory::persistent,
             distributors.getFirst(),
             counters,
             (int) settings.mqtt().sysInterval().toSeconds(),

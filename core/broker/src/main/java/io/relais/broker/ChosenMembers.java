@@ -13,7 +13,7 @@ record ChosenMembers(
     List<Subscription> here, List<Elsewhere> elsewhere, List<SubscriptionFilter> queued) {
   static final ChosenMembers NOBODY = onlyHere(List.of());
 
-  record Elsewhere(SubscriptionFilter group, RemoteNode node) {}
+  record Elsewhere(SubscriptionFilter group, RemoteSubscriber node) {}
 
   static ChosenMembers onlyHere(List<Subscription> members) {
     return new ChosenMembers(members, List.of(), List.of());
@@ -31,7 +31,7 @@ record ChosenMembers(
       served.add(new Command.Served(member.stored.filter(), own));
     }
     for (Elsewhere other : elsewhere) {
-      served.add(new Command.Served(other.group, other.node.name));
+      served.add(new Command.Served(other.group, other.node.name()));
     }
     for (SubscriptionFilter group : queued) {
       served.add(new Command.Served(group, Command.Served.BY_QUEUE));

@@ -213,10 +213,11 @@ public final class Clients {
   ///
   /// @return whether it was connected to this node
   public CompletableFuture<Boolean> drop(String clientId) {
-    return close(clientId, Lifecycle::drop);
+    return close(clientId, SessionConnection.Termination::drop);
   }
 
-  private CompletableFuture<Boolean> close(String clientId, BiConsumer<Lifecycle, Runnable> how) {
+  private CompletableFuture<Boolean> close(
+      String clientId, BiConsumer<SessionConnection.Termination, Runnable> how) {
     Session session = directory.get(clientId);
     if (session == null) {
       return CompletableFuture.completedFuture(false);

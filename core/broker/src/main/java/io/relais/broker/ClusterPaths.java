@@ -32,6 +32,7 @@ final class ClusterPaths implements PublishPaths {
   private final Loop loop;
   private final Store store;
   private final RemoteNodes remote;
+  private final Crossings crossings;
   private final AppliedMessages applied;
   private final int[] inLog = new int[3]; // by QoS
   private final int[] followers = new int[3];
@@ -55,6 +56,7 @@ final class ClusterPaths implements PublishPaths {
     this.loop = distributor.loop();
     this.store = store;
     this.remote = remote;
+    this.crossings = remote.crossings(loop);
     this.applied = applied;
   }
 
@@ -87,18 +89,16 @@ final class ClusterPaths implements PublishPaths {
 
   /// Whether the links can carry the loop's current message at QoS 1.
   private boolean canCross(Route route) {
-    for (RemoteNode node : route.nodes()) {
+    for (RemoteSubscriber node : route.nodes()) {
       if (!node.confirms()) {
         return false;
       }
     }
-    return route.hasOtherNodes()
-        && route.isPlain()
-        && distributor.crossings().hasRoomFor(distributor.delivery());
+    return route.hasOtherNodes() && route.isPlain() && crossings.hasRoomFor(distributor.delivery());
   }
 
-  private boolean haveApplied(RemoteNode[] nodes) {
-    for (RemoteNode node : nodes) {
+  private boolean haveApplied(RemoteSubscriber[] nodes) {
+    for (RemoteSubscriber node : nodes) {
       if (!node.hasApplied(stored)) {
         return false;
       }
@@ -205,12 +205,10 @@ final class ClusterPaths implements PublishPaths {
       return;
     }
     crossing++;
-    distributor
-        .crossings()
-        .add(
-            distributor.delivery(),
-            route.nodes(),
-            isConfirmed -> onSettled(isConfirmed, append, series, answered));
+    crossings.add(
+        distributor.delivery(),
+        route.nodes(),
+        isConfirmed -> onSettled(isConfirmed, append, series, answered));
     distributor.distribute(route, members, true);
   }
 

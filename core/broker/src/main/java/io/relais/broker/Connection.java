@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.relais.broker.Lifecycle.Phase;
+import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Cause;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// - [Lifecycle] ends the connection.
 ///
 /// Owner: its loop. Limits: [Deadlines], and the limits of these types.
-final class Connection extends ChannelInboundHandlerAdapter implements ConnectionControl {
+final class Connection extends ChannelInboundHandlerAdapter implements SessionConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /// How long the store can be silent before clients are refused.
@@ -318,7 +319,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
   }
 
   Session newSession(Packet.Connect said, Client client, boolean persistent, long expirySeconds) {
-    return new Session(services, parts, this, said, client, persistent, expirySeconds);
+    return new Session(
+        services, parts, this, said, client, admission.tenant(), persistent, expirySeconds);
   }
 
   private static MalformedPacket secondConnect() { // [MQTT-3.1.0-2]
@@ -391,6 +393,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
   }
 
   // ---- for the session
+
+  @Override
+  public boolean maySubscribe() {
+    return reader.maySubscribe();
+  }
+
+  @Override
+  public boolean isClaimingSession() {
+    return claim.isTaking();
+  }
+
+  @Override
+  public void onBans(BanList added) {
+    admission.onBans(added);
+  }
 
   @Override
   public AckLevel ackLevel() {
@@ -484,11 +501,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Connectio
     return replies;
   }
 
-  Lifecycle life() {
+  @Override
+  public Lifecycle life() {
     return life;
   }
 
-  Deadlines deadlines() {
+  @Override
+  public Deadlines deadlines() {
     return deadlines;
   }
 

@@ -9,6 +9,9 @@ import io.relais.protocol.ReasonCode;
 interface ConnectionControl {
   String POLICY_FAILED = "a policy has failed";
 
+  /// The client IDs of this node's bridges start with this.
+  String BRIDGE_PREFIX = "$bridge/";
+
   Outbox outbox();
 
   ConnectionTrace trace();

@@ -33,13 +33,13 @@ final class Crossings {
     void onSettled(boolean isConfirmed);
   }
 
-  private record Crossing(RemoteNode[] nodes, Sender sender) {}
+  private record Crossing(RemoteSubscriber[] nodes, Sender sender) {}
 
   /// The messages of one turn.
   private static final class Turn {
     final long number;
     final List<Crossing> messages = new ArrayList<>();
-    final Map<String, RemoteNode> missing = new HashMap<>(); // they have not confirmed it
+    final Map<String, RemoteSubscriber> missing = new HashMap<>(); // they have not confirmed it
     long bytes;
     long sentNanos;
 
@@ -48,14 +48,14 @@ final class Crossings {
     }
 
     boolean isOverdue() {
-      boolean mayAnswer = missing.values().stream().anyMatch(RemoteNode::confirms);
+      boolean mayAnswer = missing.values().stream().anyMatch(RemoteSubscriber::confirms);
       return System.nanoTime() - sentNanos
           > (mayAnswer ? Barrier.PATIENCE_NANOS : Barrier.PROMISE_NANOS);
     }
 
-    boolean isConfirmedBy(RemoteNode[] nodes) {
-      for (RemoteNode node : nodes) {
-        if (missing.containsKey(node.name)) {
+    boolean isConfirmedBy(RemoteSubscriber[] nodes) {
+      for (RemoteSubscriber node : nodes) {
+        if (missing.containsKey(node.name())) {
           return false;
         }
       }
@@ -65,7 +65,7 @@ final class Crossings {
 
   private final Loop loop;
   private final ArrayDeque<Turn> sent = new ArrayDeque<>(0);
-  private final Map<RemoteNode, ByteWriter> frames = new HashMap<>(); // of this turn
+  private final Map<RemoteSubscriber, ByteWriter> frames = new HashMap<>(); // of this turn
   private @Nullable Turn current;
   private long number = System.nanoTime(); // an answer to an earlier process must not fit
   private long bytes;
@@ -84,19 +84,19 @@ final class Crossings {
   }
 
   /// Sends the loop's current message at the end of the turn.
-  void add(Delivery message, RemoteNode[] nodes, Sender sender) {
+  void add(Delivery message, RemoteSubscriber[] nodes, Sender sender) {
     Turn turn = current;
     if (turn == null) {
       turn = new Turn(++number);
       current = turn;
       loop.arm();
     }
-    for (RemoteNode node : nodes) {
+    for (RemoteSubscriber node : nodes) {
       ByteWriter frame = frames.get(node);
       if (frame == null) {
         frame = Frame.CROSSING.begin().variable(loop.index()).u8(number).u8(unconfirmedBy(node));
         frames.put(node, frame);
-        turn.missing.put(node.name, node);
+        turn.missing.put(node.name(), node);
       }
       message.writeForNode(frame);
     }
@@ -107,12 +107,12 @@ final class Crossings {
   }
 
   /// The last turn that a node has not confirmed; 0: none.
-  private long unconfirmedBy(RemoteNode node) {
-    if (current != null && current.missing.containsKey(node.name)) {
+  private long unconfirmedBy(RemoteSubscriber node) {
+    if (current != null && current.missing.containsKey(node.name())) {
       return number; // on a link that has broken within this turn
     }
     for (Turn turn : sent.reversed()) {
-      if (turn.missing.containsKey(node.name)) {
+      if (turn.missing.containsKey(node.name())) {
         return turn.number;
       }
     }
@@ -133,10 +133,10 @@ final class Crossings {
     lookLater();
   }
 
-  void onConfirmed(RemoteNode node, long confirmed) {
+  void onConfirmed(RemoteSubscriber node, long confirmed) {
     for (Turn turn : sent) {
       if (turn.number == confirmed) {
-        turn.missing.remove(node.name, node);
+        turn.missing.remove(node.name(), node);
         break;
       }
     }

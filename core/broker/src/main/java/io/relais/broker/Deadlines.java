@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /// something within its keep-alive time, and close the connection at the end.
 ///
 /// Owner: the connection's loop. All times are log time.
-final class Deadlines implements Wheel.Timed {
+final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
   private static final Logger LOG = LoggerFactory.getLogger(Deadlines.class);
 
   /// How long the client may take to close the connection after our last packet.
@@ -53,16 +53,19 @@ final class Deadlines implements Wheel.Timed {
     this.lastSignMillis = openedMillis;
   }
 
-  long openedMillis() {
+  @Override
+  public long openedMillis() {
     return openedMillis;
   }
 
   /// When the client last showed that it is alive.
-  long seenMillis() {
+  @Override
+  public long seenMillis() {
     return connection.reader().isHandling() ? loop.nowMillis() : lastSignMillis;
   }
 
-  int keepAliveSeconds() {
+  @Override
+  public int keepAliveSeconds() {
     return keepAliveSeconds;
   }
 

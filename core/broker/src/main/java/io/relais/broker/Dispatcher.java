@@ -251,7 +251,7 @@ final class Dispatcher {
     int all = here;
     for (RemoteMembers members : tree.elsewhere(filter)) {
       all += members.count();
-      if (members.node().name.compareTo(loop.node()) < 0) {
+      if (members.node().name().compareTo(loop.node()) < 0) {
         before += members.count();
       }
     }

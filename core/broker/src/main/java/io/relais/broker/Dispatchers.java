@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The dispatchers of this node, one for each shared queue.
 ///
 /// Owner: the applier adds and removes them, any loop may look one up.
-final class Dispatchers {
+final class Dispatchers implements RemoteNodes.GroupObserver {
   private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
   private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>(); // in this batch
   private final List<Loop> loops;
@@ -71,13 +71,14 @@ final class Dispatchers {
     }
   }
 
-  /// This node now knows the members on another one. Any thread.
-  void onNodeKnown() {
+  @Override
+  public void onNodeKnown() {
     byFilter.values().forEach(Dispatcher::wake);
   }
 
   /// A member has joined or left, here or on another node, or has other rights. Any thread.
-  void onMembers(SubscriptionFilter filter) {
+  @Override
+  public void onMembers(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
       dispatcher.onMembers();

@@ -35,8 +35,8 @@ final class Distributor implements Loop.HandOffs {
   private final Delivery delivery;
   private final PublishView handed = new PublishView();
   private final ArrayList<Subscriber> touched = new ArrayList<>();
-  private final ArrayDeque<RemoteNode> sentTo = new ArrayDeque<>();
-  private final Crossings crossings;
+  private final ArrayDeque<RemoteSubscriber> sentTo = new ArrayDeque<>();
+  private Runnable afterFlush = () -> {};
   private HandOff[] handOffs = {};
   private long behind;
   private long stamp; // tells messages apart
@@ -47,7 +47,6 @@ final class Distributor implements Loop.HandOffs {
     this.tracing = tracing;
     this.routes = new RouteCache(router);
     this.delivery = new Delivery(loop.counters(), loop.index());
-    this.crossings = new Crossings(loop);
   }
 
   /// Called once, before there are connections.
@@ -64,12 +63,17 @@ final class Distributor implements Loop.HandOffs {
     return router;
   }
 
+  PublishTracing tracing() {
+    return tracing;
+  }
+
   RouteCache routes() {
     return routes;
   }
 
-  Crossings crossings() {
-    return crossings;
+  /// Lets cluster forwarding send its own batches with each [#flush]. Call this before [#start].
+  void afterFlush(Runnable action) {
+    afterFlush = action;
   }
 
   /// The message that the loop is handling.
@@ -96,10 +100,10 @@ final class Distributor implements Loop.HandOffs {
     for (HandOff handOff : handOffs) {
       handOff.flush();
     }
-    for (RemoteNode node; (node = sentTo.poll()) != null; ) {
+    for (RemoteSubscriber node; (node = sentTo.poll()) != null; ) {
       node.flush(loop, behind);
     }
-    crossings.flush();
+    afterFlush.run();
   }
 
   /// Whether another loop cannot keep up with this one.
@@ -129,7 +133,7 @@ final class Distributor implements Loop.HandOffs {
     assert loop.inEventLoop();
     distributeHere(route, chosen, stored, true);
     if (!stored) {
-      for (RemoteNode node : route.nodes()) {
+      for (RemoteSubscriber node : route.nodes()) {
         send(node, null);
       }
       sendToChosenNodes(chosen);
@@ -178,7 +182,7 @@ final class Distributor implements Loop.HandOffs {
       return;
     }
     for (RemoteGroup remote : route.remoteGroups()) {
-      RemoteNode node =
+      RemoteSubscriber node =
           remote.filter().equals(filter)
               ? remote.choose(loop.node(), delivery.publisher(), delivery.topic())
               : null;
@@ -199,7 +203,7 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// @param group only a member of it gets the message; null: all subscribers
-  private void send(RemoteNode node, @Nullable SubscriptionFilter group) {
+  private void send(RemoteSubscriber node, @Nullable SubscriptionFilter group) {
     if (node.add(loop, behind, delivery, group)) {
       sentTo.add(node);
       loop.arm();
@@ -255,7 +259,7 @@ final class Distributor implements Loop.HandOffs {
     List<ChosenMembers.Elsewhere> elsewhere = List.of();
     Set<SubscriptionFilter> done = Set.of();
     for (RemoteGroup group : route.remoteGroups()) {
-      RemoteNode node =
+      RemoteSubscriber node =
           queued.contains(group.filter())
               ? null
               : group.choose(loop.node(), delivery.publisher(), delivery.topic());
@@ -354,7 +358,7 @@ final class Distributor implements Loop.HandOffs {
     return Arrays.stream(route.remoteGroups())
         .filter(remote -> remote.filter().equals(group.filter))
         .flatMap(remote -> remote.elsewhere().stream())
-        .allMatch(members -> loop.node().compareTo(members.node().name) < 0);
+        .allMatch(members -> loop.node().compareTo(members.node().name()) < 0);
   }
 
   /// Makes a message the loop's current one.

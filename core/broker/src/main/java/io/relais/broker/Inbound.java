@@ -4,6 +4,7 @@ import io.relais.broker.PublishAcks.Owed;
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
+import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
@@ -35,7 +36,7 @@ final class Inbound {
   private final BrokerSettings settings;
   private final Loop loop;
   private final Distributor distributor;
-  private final LoopParts parts;
+  private final DeviceMemory devices;
   private final @Nullable Interception interception;
   private final String clientId;
   private final boolean v5;
@@ -60,15 +61,16 @@ final class Inbound {
       BrokerSettings settings,
       PublishedTopics topics,
       PublishPaths paths,
-      LoopParts parts,
+      Distributor distributor,
+      DeviceMemory devices,
       @Nullable Interception interception) {
     this.interception = interception;
     this.session = session;
     this.connection = connection;
     this.settings = settings;
     this.loop = session.loop();
-    this.distributor = parts.distributor();
-    this.parts = parts;
+    this.distributor = distributor;
+    this.devices = devices;
     this.clientId = session.clientId();
     this.v5 = session.client().version().isV5();
     this.persistent = session.isPersistent();
@@ -110,7 +112,7 @@ final class Inbound {
 
   private PublishObserver observer() {
     if (observer == null) {
-      observer = new PublishObserver(session, connection, parts.tracing(), parts.devices());
+      observer = new PublishObserver(session, connection, distributor.tracing(), devices);
     }
     return observer;
   }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// the session. Then the channel closes, either at once or after our last packet.
 ///
 /// Owner: the connection's loop.
-final class Lifecycle {
+final class Lifecycle implements SessionConnection.Termination {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
   /// How long a client that is sent away waits for the store, which may have no majority.
@@ -314,7 +314,8 @@ final class Lifecycle {
   /// The client has connected to another node, and the store has given it the session.
   ///
   /// @param epoch identifies the claim that the session had before
-  void onSessionTaken(long epoch) {
+  @Override
+  public void onSessionTaken(long epoch) {
     assert loop.inEventLoop();
     Session session = connection.session();
     if (session != null && session.epoch() == epoch && !isOver()) {
@@ -326,7 +327,8 @@ final class Lifecycle {
   /// session.
   ///
   /// @param then runs on this loop after the session has ended
-  void yieldSession(Runnable then) {
+  @Override
+  public void yieldSession(Runnable then) {
     assert loop.inEventLoop();
     // Read from the socket first: perhaps the old connection has already closed, and we have not
     // noticed.
@@ -346,7 +348,8 @@ final class Lifecycle {
   /// Ends the connection and its session.
   ///
   /// @param then runs on this loop after the session has ended
-  void end(ReasonCode reason, Runnable then) {
+  @Override
+  public void end(ReasonCode reason, Runnable then) {
     assert loop.inEventLoop();
     connection.claim().whenEnded(then);
     if (!isOver()) {
@@ -354,8 +357,8 @@ final class Lifecycle {
     }
   }
 
-  /// Like [#end], but tells the client nothing.
-  void drop(Runnable then) {
+  @Override
+  public void drop(Runnable then) {
     assert loop.inEventLoop();
     connection.claim().whenEnded(then);
     closeNow();

@@ -34,13 +34,13 @@ record LocalClients(Loop loop, Directory directory, BooleanSupplier isDrained)
       then.run();
       return;
     }
-    Connection connection = session.connection();
+    SessionConnection connection = session.connection();
     session
         .loop()
         .eventLoop()
         .execute(
             () -> {
-              if (connection.claim().isTaking()) {
+              if (connection.isClaimingSession()) {
                 // The client connects to two nodes at once. If each ended the other, none would
                 // stay. The later claim in the log wins.
                 then.run();

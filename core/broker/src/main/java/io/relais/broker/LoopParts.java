@@ -25,9 +25,9 @@ record LoopParts(
     SlowSubscribers slow,
     Timeline timeline,
     MessageTraces traces,
-    PublishTracing tracing,
     DeviceMemory devices,
-    SessionRecheck.Queues rechecks) {
+    SessionRecheck.Queues rechecks)
+    implements Session.LoopServices {
 
   /// @param connectionCount counts the connections of all loops
   static LoopParts of(
@@ -58,7 +58,6 @@ record LoopParts(
         new SlowSubscribers(),
         timeline,
         traces,
-        tracing,
         new DeviceMemory(node.memoryBytes(), loops),
         new SessionRecheck.Queues(loops, loop::nowMillis));
   }

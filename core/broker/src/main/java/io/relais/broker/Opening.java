@@ -38,8 +38,6 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the connection's loop, until CONNACK or the end of the connection.
 final class Opening {
-  /// See [Broker#BRIDGE_PREFIX].
-  static final String BRIDGE_PREFIX = "$bridge/";
 
   private static final Logger LOG = LoggerFactory.getLogger(Opening.class);
 
@@ -145,9 +143,9 @@ final class Opening {
   }
 
   private @Nullable String problemWithId(String id) {
-    if (id.startsWith(BRIDGE_PREFIX)) {
+    if (id.startsWith(ConnectionControl.BRIDGE_PREFIX)) {
       return "client IDs that begin with "
-          + BRIDGE_PREFIX
+          + ConnectionControl.BRIDGE_PREFIX
           + " belong to the bridges of this broker";
     }
     return id.getBytes(StandardCharsets.UTF_8).length > settings.limits().clientIdBytes()

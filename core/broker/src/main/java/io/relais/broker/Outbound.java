@@ -80,7 +80,7 @@ final class Outbound implements Subscriber {
     this.clientId = session.clientId();
     this.persistent = session.isPersistent();
     int theirs = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
-    boolean isBridge = clientId.startsWith(Opening.BRIDGE_PREFIX);
+    boolean isBridge = clientId.startsWith(ConnectionControl.BRIDGE_PREFIX);
     // A bridge keeps to the limit itself, except to look past refused messages.
     int windowMax = isBridge ? theirs : Math.min(theirs, settings.limits().maxInflight());
     boolean isPaced =

@@ -16,14 +16,14 @@ record RemoteGroup(
   ///
   /// @param own the name of this node
   /// @return null: this node
-  @Nullable RemoteNode choose(String own, @Nullable String publisher, String topic) {
+  @Nullable RemoteSubscriber choose(String own, @Nullable String publisher, String topic) {
     SharedGroup group = tree.group(filter);
     int here = group == null ? 0 : group.size();
     int before = 0;
     int all = here;
     for (RemoteMembers members : elsewhere) {
       all += members.count();
-      before += members.node().name.compareTo(own) < 0 ? members.count() : 0;
+      before += members.node().name().compareTo(own) < 0 ? members.count() : 0;
     }
     SharedPolicy policy = tree.policy();
     int turn =

@@ -7,9 +7,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// How many members of a shared group are connected to another node.
 ///
 /// @param turn counts messages, so that the nodes take turns
-record RemoteMembers(SubscriptionFilter group, RemoteNode node, int count, AtomicInteger turn) {
+record RemoteMembers(
+    SubscriptionFilter group, RemoteSubscriber node, int count, AtomicInteger turn) {
   /// Starts at a random turn. Otherwise, the first node would get more if members change often.
-  RemoteMembers(SubscriptionFilter group, RemoteNode node, int count) {
+  RemoteMembers(SubscriptionFilter group, RemoteSubscriber node, int count) {
     this(group, node, count, new AtomicInteger(ThreadLocalRandom.current().nextInt(1 << 16)));
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: each loop has its own batch, and the link writes what the node has said. Limits: if the
 /// node does not keep up, messages for it are dropped.
-final class RemoteNode {
+final class RemoteNode implements RemoteSubscriber {
   private static final int BATCH_BYTES = 256 * 1024;
   private static final int KEPT_BYTES = 1 << 20;
 
@@ -52,19 +52,24 @@ final class RemoteNode {
     }
   }
 
+  @Override
+  public String name() {
+    return name;
+  }
+
   /// It has answered a request of the [Barrier].
   void onAnswer(long stamp, long position) {
     answeredStamp = Math.max(answeredStamp, stamp);
     applied = position;
   }
 
-  /// Whether its first loop is known to have the messages of the log up to a position.
-  boolean hasApplied(long position) {
+  @Override
+  public boolean hasApplied(long position) {
     return applied >= position;
   }
 
-  /// Whether the link is open, and the node has a version that confirms [Crossings].
-  boolean confirms() {
+  @Override
+  public boolean confirms() {
     return confirms;
   }
 
@@ -85,16 +90,13 @@ final class RemoteNode {
     return takes;
   }
 
-  /// Sends a frame that may get lost. Any thread.
-  void send(byte[] frame) {
+  @Override
+  public void send(byte[] frame) {
     bus.send(name, frame, true);
   }
 
-  /// Called on the loop, with its current message.
-  ///
-  /// @param group only a member of it gets the message; null: all subscribers
-  /// @return whether it is the first of a batch, which must be flushed at the end of the turn
-  boolean add(Loop loop, long behind, Delivery message, @Nullable SubscriptionFilter group) {
+  @Override
+  public boolean add(Loop loop, long behind, Delivery message, @Nullable SubscriptionFilter group) {
     Batch batch = batches[loop.index()];
     boolean isFirst = batch.count == 0;
     if (isFirst) {
@@ -113,8 +115,8 @@ final class RemoteNode {
     return isFirst;
   }
 
-  /// @param behind see [Distributor#sendBehind]
-  void flush(Loop loop, long behind) {
+  @Override
+  public void flush(Loop loop, long behind) {
     Batch batch = batches[loop.index()];
     int count = batch.count;
     if (count == 0) {

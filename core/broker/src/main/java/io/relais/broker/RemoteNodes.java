@@ -38,6 +38,14 @@ final class RemoteNodes implements Bus.Receiver {
   /// there, so the messages that they miss count as dropped.
   private static final long FILTERS_KEPT_SECONDS = 10;
 
+  /// Learns about the members of shared groups on other nodes, from any thread.
+  interface GroupObserver {
+    void onMembers(SubscriptionFilter group);
+
+    /// This node now knows all members on another node.
+    void onNodeKnown();
+  }
+
   private final Store store;
   private final boolean shared;
   private final Barrier barrier;
@@ -47,7 +55,8 @@ final class RemoteNodes implements Bus.Receiver {
           Thread.ofPlatform().daemon().name("relais-nodes").factory());
   private final Bus bus;
   private final SubscriptionTree tree;
-  private final Dispatchers dispatchers;
+  private final GroupObserver groupObserver;
+  private final List<Crossings> crossings; // by loop
   private final List<Distributor> distributors;
   private final Map<String, RemoteNode> nodes =
       new ConcurrentHashMap<>(); // of the last link to each
@@ -61,7 +70,7 @@ final class RemoteNodes implements Bus.Receiver {
   RemoteNodes(
       Store store,
       SubscriptionTree tree,
-      Dispatchers dispatchers,
+      GroupObserver groupObserver,
       List<Distributor> distributors,
       Barrier.Duties local,
       Rates rates) {
@@ -69,13 +78,21 @@ final class RemoteNodes implements Bus.Receiver {
     this.shared = store.isShared();
     this.bus = store.bus();
     this.tree = tree;
-    this.dispatchers = dispatchers;
+    this.groupObserver = groupObserver;
     this.distributors = distributors;
     this.rates = rates;
     this.barrier = new Barrier(bus, local, System::nanoTime);
-    this.arrivals = new Arrivals(distributors, barrier, bus);
+    this.crossings =
+        distributors.stream().map(distributor -> new Crossings(distributor.loop())).toList();
+    distributors.forEach(
+        distributor -> distributor.afterFlush(crossings(distributor.loop())::flush));
+    this.arrivals = new Arrivals(distributors, crossings, barrier, bus);
     this.requests =
         distributors.stream().map(one -> new TurnRequests(one.loop(), barrier)).toList();
+  }
+
+  Crossings crossings(Loop loop) {
+    return crossings.get(loop.index());
   }
 
   void start() {
@@ -221,11 +238,11 @@ final class RemoteNodes implements Bus.Receiver {
       case MEMBERS -> {
         SubscriptionFilter group = Arrivals.group(reader.string());
         tree.set(new RemoteMembers(group, node(node), reader.variableInt()));
-        dispatchers.onMembers(group);
+        groupObserver.onMembers(group);
       }
       case TOLD_ALL -> {
         known.add(node);
-        dispatchers.onNodeKnown();
+        groupObserver.onNodeKnown();
       }
       case ANNOUNCE, CATCH_UP, TAKE_OVER -> barrier.received(node, kind, reader);
       case ANSWER -> {

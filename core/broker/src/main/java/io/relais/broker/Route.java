@@ -43,7 +43,7 @@ record Route(
     Tap[] taps,
     TopicMeter @Nullable [] meters,
     Watch[] watches,
-    RemoteNode[] nodes,
+    RemoteSubscriber[] nodes,
     RemoteGroup[] remoteGroups,
     int durableQosMax,
     boolean recorded,
@@ -97,11 +97,11 @@ record Route(
   /// The names of the other nodes with subscribers.
   Set<String> otherNodes() {
     Set<String> names = new TreeSet<>();
-    for (RemoteNode node : nodes) {
-      names.add(node.name);
+    for (RemoteSubscriber node : nodes) {
+      names.add(node.name());
     }
     for (RemoteGroup group : remoteGroups) {
-      group.elsewhere().forEach(members -> names.add(members.node().name));
+      group.elsewhere().forEach(members -> names.add(members.node().name()));
     }
     return names;
   }

@@ -223,15 +223,15 @@ final class Router {
     return watches.isEmpty() ? Watches.NONE : watches.toArray(Watches.NONE);
   }
 
-  private static RemoteNode[] nodes(List<SubscriptionTree.Leaf> leaves) {
-    Set<RemoteNode> nodes = Set.of();
+  private static RemoteSubscriber[] nodes(List<SubscriptionTree.Leaf> leaves) {
+    Set<RemoteSubscriber> nodes = Set.of();
     for (SubscriptionTree.Leaf leaf : leaves) {
       if (leaf.nodes().length > 0) {
         nodes = nodes.isEmpty() ? new LinkedHashSet<>() : nodes;
         nodes.addAll(Arrays.asList(leaf.nodes()));
       }
     }
-    return nodes.isEmpty() ? SubscriptionTree.NO_NODES : nodes.toArray(RemoteNode[]::new);
+    return nodes.isEmpty() ? SubscriptionTree.NO_NODES : nodes.toArray(RemoteSubscriber[]::new);
   }
 
   private RemoteGroup[] remoteGroups(List<SubscriptionTree.Leaf> leaves) {

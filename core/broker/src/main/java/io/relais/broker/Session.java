@@ -5,6 +5,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.view.ClientState;
 import io.relais.cluster.Store;
@@ -35,9 +36,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the loop of its connection. Any thread may read the final fields and the user name.
 final class Session {
+  /// What the sessions of one loop share.
+  interface LoopServices {
+    Distributor distributor();
+
+    LoopBudgets budgets();
+
+    Replays replays();
+
+    SlowSubscribers slow();
+
+    DeviceMemory devices();
+
+    SessionRecheck.Queues rechecks();
+  }
+
   private final SessionStatus status;
   private final Distributor distributor;
-  private final Connection connection;
+  private final SessionConnection connection;
   private final boolean bridge;
   private final boolean unnamed; // the broker chose the client ID
   private final long expirySeconds;
@@ -51,19 +67,16 @@ final class Session {
 
   Session(
       Services services,
-      LoopParts parts,
-      Connection connection,
+      LoopServices parts,
+      SessionConnection connection,
       Packet.Connect connect,
       Client client,
+      @Nullable Tenant tenant,
       boolean persistent,
       long expirySeconds) {
     this.status =
         new SessionStatus(
-            parts.loop(),
-            client,
-            connection.admission().tenant(),
-            persistent,
-            services.rules().policy());
+            parts.distributor().loop(), client, tenant, persistent, services.rules().policy());
     this.distributor = parts.distributor();
     this.connection = connection;
     this.address = client.address();
@@ -96,7 +109,8 @@ final class Session {
             settings,
             topics,
             paths,
-            parts,
+            distributor,
+            parts.devices(),
             services.rules().interception().get());
     this.outbound =
         new Outbound(
@@ -135,7 +149,7 @@ final class Session {
     return status.loop();
   }
 
-  Connection connection() {
+  SessionConnection connection() {
     return connection;
   }
 

@@ -85,7 +85,7 @@ final class SubscribeRequest {
                 .formatted(settings.limits().subscriptions()));
         continue;
       }
-      if (!session.connection().reader().maySubscribe()) {
+      if (!session.connection().maySubscribe()) {
         session.loop().counters().increment(Counter.RATE_LIMITED_SUBSCRIBES);
         refuse(i, ReasonCode.QUOTA_EXCEEDED, "the client subscribes too fast (limits.rates)");
         continue;

@@ -22,7 +22,7 @@ final class SubscriptionTree {
   static final Tap[] NO_TAPS = {};
   private static final TopicMeter[] NO_METERS = {};
   private static final SharedGroup[] NO_GROUPS = {};
-  static final RemoteNode[] NO_NODES = {};
+  static final RemoteSubscriber[] NO_NODES = {};
   private static final RemoteMembers[] NO_MEMBERS = {};
 
   /// Learns which filters have subscribers on this node. Called with the lock of the tree.
@@ -45,7 +45,7 @@ final class SubscriptionTree {
       SharedGroup[] groups,
       Tap[] taps,
       TopicMeter[] meters,
-      RemoteNode[] nodes,
+      RemoteSubscriber[] nodes,
       RemoteMembers[] remoteMembers) {
 
     private Leaf with(Tap[] others) {
@@ -60,7 +60,7 @@ final class SubscriptionTree {
       return new Leaf(transients, persistents, others, taps, meters, nodes, remoteMembers);
     }
 
-    private Leaf with(RemoteNode[] others) {
+    private Leaf with(RemoteSubscriber[] others) {
       return new Leaf(transients, persistents, groups, taps, meters, others, remoteMembers);
     }
 
@@ -301,23 +301,25 @@ final class SubscriptionTree {
   }
 
   /// A node has subscribers for a filter.
-  synchronized void add(String filter, RemoteNode node) {
+  synchronized void add(String filter, RemoteSubscriber node) {
     Leaf there = tree.get(filter);
     Leaf leaf = there == null ? empty : there;
     if (!Arrays.asList(leaf.nodes).contains(node)) {
-      RemoteNode[] nodes = Arrays.copyOf(leaf.nodes, leaf.nodes.length + 1);
+      RemoteSubscriber[] nodes = Arrays.copyOf(leaf.nodes, leaf.nodes.length + 1);
       nodes[leaf.nodes.length] = node;
       put(filter, leaf.with(nodes));
     }
   }
 
-  synchronized void remove(String filter, RemoteNode node) {
+  synchronized void remove(String filter, RemoteSubscriber node) {
     Leaf leaf = tree.get(filter);
     if (leaf != null) {
       put(
           filter,
           leaf.with(
-              Arrays.stream(leaf.nodes).filter(one -> one != node).toArray(RemoteNode[]::new)));
+              Arrays.stream(leaf.nodes)
+                  .filter(one -> one != node)
+                  .toArray(RemoteSubscriber[]::new)));
     }
   }
 
@@ -330,13 +332,13 @@ final class SubscriptionTree {
     all.removeIf(one -> one.node() == members.node() && one.group().equals(members.group()));
     if (members.count() > 0) {
       all.add(members);
-      all.sort(Comparator.comparing(one -> one.node().name));
+      all.sort(Comparator.comparing(one -> one.node().name()));
     }
     put(filter, leaf.with(all.toArray(RemoteMembers[]::new)));
   }
 
   /// Forgets the filters of a node.
-  void removeFilters(RemoteNode node) {
+  void removeFilters(RemoteSubscriber node) {
     List<String> filters = new ArrayList<>();
     tree.forEach(
         (filter, leaf) -> {
@@ -348,7 +350,7 @@ final class SubscriptionTree {
   }
 
   /// Forgets the members of shared groups on a node.
-  void removeMembers(RemoteNode node) {
+  void removeMembers(RemoteSubscriber node) {
     List<RemoteMembers> members = new ArrayList<>();
     tree.forEach(
         (filter, leaf) -> {

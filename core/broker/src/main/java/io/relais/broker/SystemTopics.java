@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The `$SYS` topics, with the names that mosquitto gave them. Values are text. A value is
@@ -26,7 +27,8 @@ final class SystemTopics {
   private static final int[] LOAD_MINUTES = {1, 5, 15};
 
   private final Store store;
-  private final Directory directory;
+  private final IntSupplier connectedClients;
+  private final IntSupplier connectedPersistentClients;
   private final Distributor distributor;
   private final NodeCounters counters;
   private final String version;
@@ -40,13 +42,15 @@ final class SystemTopics {
 
   SystemTopics(
       Store store,
-      Directory directory,
+      IntSupplier connectedClients,
+      IntSupplier connectedPersistentClients,
       Distributor distributor,
       NodeCounters counters,
       int intervalSeconds,
       String version) {
     this.store = store;
-    this.directory = directory;
+    this.connectedClients = connectedClients;
+    this.connectedPersistentClients = connectedPersistentClients;
     this.distributor = distributor;
     this.counters = counters;
     this.intervalSeconds = intervalSeconds;
@@ -123,9 +127,9 @@ final class SystemTopics {
     StateSizes sizes = store.sizes();
     long uptime = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
     set(changed, "uptime", uptime + " seconds");
-    long connected = directory.size();
+    long connected = connectedClients.getAsInt();
     connectedMax = Math.max(connectedMax, connected);
-    long disconnected = Math.max(0, sizes.sessions() - directory.persistent());
+    long disconnected = Math.max(0, sizes.sessions() - connectedPersistentClients.getAsInt());
     set(changed, "clients/connected", connected);
     set(changed, "clients/active", connected);
     set(changed, "clients/disconnected", disconnected);

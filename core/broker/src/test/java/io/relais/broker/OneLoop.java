@@ -214,7 +214,14 @@ final class OneLoop implements AutoCloseable {
               parts.distributor().routes(),
               parts.budgets().longNames());
       return new Inbound(
-          session, connection, settings, topics, paths, parts, rules.interception().get());
+          session,
+          connection,
+          settings,
+          topics,
+          paths,
+          parts.distributor(),
+          parts.devices(),
+          rules.interception().get());
     }
 
     Subscription subscribe(String text, int qos) throws MalformedPacket {
