@@ -33,7 +33,7 @@ public enum AckLevel {
           .toList();
 
   /// The level of a message after the store has answered.
-  static AckLevel of(Store store) {
+  public static AckLevel of(Store store) {
     if (store.isShared()) {
       return store.isReplicated() ? REPLICATED : RECEIVED;
     }
@@ -43,7 +43,7 @@ public enum AckLevel {
   /// The level that a PUBLISH asks for. Null if it does not ask. [#RECEIVED] if the client only
   /// wants to know the level (`?`, or an unknown value). If there are several, the highest one
   /// counts.
-  static @Nullable AckLevel asked(PublishView view) {
+  public static @Nullable AckLevel asked(PublishView view) {
     if (!view.hasUserProperty()) {
       return null;
     }
@@ -69,12 +69,12 @@ public enum AckLevel {
   }
 
   /// The higher of the two.
-  AckLevel or(AckLevel other) {
+  public AckLevel or(AckLevel other) {
     return compareTo(other) < 0 ? other : this;
   }
 
   /// The properties of an acknowledgement that contains this level.
-  Properties answer() {
+  public Properties answer() {
     return ANSWERS.get(ordinal());
   }
 

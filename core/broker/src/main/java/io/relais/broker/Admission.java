@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// credentials and access rules when the client connects, and again whenever one of them changes.
 ///
 /// Owner: the connection's loop.
-final class Admission {
+public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
   private static final String BANNED = "this client is banned";
   private static final String MAY_NOT_CONNECT = "this client may not connect under this client id";
@@ -233,7 +233,7 @@ final class Admission {
   }
 
   /// The tenants have changed.
-  void onTenancy() {
+  public void onTenancy() {
     if (policyAsked
         && client != null
         && !life().isOver()
@@ -298,7 +298,7 @@ final class Admission {
   // ---- changes while the client is connected
 
   /// The bans have changed.
-  void onBans(BanList bans) {
+  public void onBans(BanList bans) {
     assert loop.inEventLoop();
     if (client == null || life().isOver() || connection.isOfBridge()) {
       return;
@@ -316,7 +316,7 @@ final class Admission {
   }
 
   /// The access rules have changed.
-  void onPolicy() {
+  public void onPolicy() {
     assert loop.inEventLoop();
     Session session = connection.session();
     if (session != null) {
@@ -326,7 +326,7 @@ final class Admission {
   }
 
   /// These users have other groups, or were deleted.
-  void onUsersChanged(Set<String> usernames) {
+  public void onUsersChanged(Set<String> usernames) {
     assert loop.inEventLoop();
     Client known = client;
     if (known == null

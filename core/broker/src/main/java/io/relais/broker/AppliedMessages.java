@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /// subscribers on all nodes get them in the order of the log.
 ///
 /// Owner: the applier. Any loop may call [#append]. Limits: those of [Inflow].
-final class AppliedMessages {
+public final class AppliedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
 
   private final Distributor distributor;
@@ -28,7 +28,7 @@ final class AppliedMessages {
   private long bytes;
 
   /// @param distributor that of the first loop
-  AppliedMessages(Distributor distributor, Inflow inflow) {
+  public AppliedMessages(Distributor distributor, Inflow inflow) {
     this.distributor = distributor;
     this.inflow = inflow;
   }
@@ -39,7 +39,7 @@ final class AppliedMessages {
   /// @param stored gets the answer of the store, on the loop
   /// @param passed runs on the loop when a message that it sends directly can no longer overtake
   ///   this one
-  void append(
+  public void append(
       Loop loop,
       Command.Append command,
       Lane.@Nullable Series series,
@@ -74,13 +74,13 @@ final class AppliedMessages {
     return outcome instanceof Outcome.Appended appended && !appended.duplicate();
   }
 
-  void add(Message message, Consumer<Distributor> send) {
+  public void add(Message message, Consumer<Distributor> send) {
     sends.add(send);
     bytes += message.bytes();
   }
 
   /// Called at the end of a batch.
-  void flush() {
+  public void flush() {
     if (sends.isEmpty()) {
       return;
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers] and
 /// [#applied], which take no lock. Limits: a request is kept for a few seconds, and a connection
 /// waits for few requests at a time.
-final class Barrier {
+public final class Barrier {
   /// How often [#tick] must be called.
   static final long TICK_MILLIS = 100;
 
@@ -50,7 +50,7 @@ final class Barrier {
 
   /// What this node does before it answers another one. Any thread calls these methods, and any
   /// thread may run `then`.
-  interface Duties {
+  public interface Duties {
     /// Sends on and stores everything that clients have sent to this node so far.
     void flush(Runnable then);
 

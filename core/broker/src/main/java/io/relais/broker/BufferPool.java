@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// that they borrow.
 ///
 /// Owner: the loop. Any thread may call [#borrowedBytes].
-final class BufferPool {
+public final class BufferPool {
   static final int OUTPUT_BYTES = 256 * 1024;
   private static final int INPUT_BYTES = 256 * 1024;
   private static final int ARRAY_BYTES = 1024;
@@ -28,13 +28,13 @@ final class BufferPool {
   private final List<ArrayDeque<byte[]>> spare = new ArrayList<>();
   private final AtomicLong borrowedBytes = new AtomicLong(); // only the loop adds
 
-  BufferPool() {
+  public BufferPool() {
     for (int i = 0; i < ARRAY_CLASSES; i++) {
       spare.add(new ArrayDeque<>());
     }
   }
 
-  byte[] input() {
+  public byte[] input() {
     return input;
   }
 
@@ -43,16 +43,16 @@ final class BufferPool {
     return output;
   }
 
-  PublishView publishView() {
+  public PublishView publishView() {
     return publish;
   }
 
-  AckView ackView() {
+  public AckView ackView() {
     return ack;
   }
 
   /// Lends an array of at least n bytes. The caller must return it with [#giveBack].
-  byte[] borrow(int n) {
+  public byte[] borrow(int n) {
     for (int i = 0, size = ARRAY_BYTES; i < ARRAY_CLASSES; i++, size *= 2) {
       if (n <= size) {
         byte[] array = spare.get(i).poll();
@@ -64,7 +64,7 @@ final class BufferPool {
 
   /// Lends an array for a longer time. A large one gets exactly the requested size, because the
   /// client pays for all of it.
-  byte[] borrowClosely(int n) {
+  public byte[] borrowClosely(int n) {
     return n > CLOSELY_BYTES ? lent(new byte[n]) : borrow(n);
   }
 
@@ -74,16 +74,16 @@ final class BufferPool {
   }
 
   /// The size of all borrowed arrays. Any thread.
-  long borrowedBytes() {
+  public long borrowedBytes() {
     return borrowedBytes.getOpaque();
   }
 
   /// Removes a borrowed array from the count, but does not lend it again.
-  void forget(byte[] array) {
+  public void forget(byte[] array) {
     borrowedBytes.setOpaque(borrowedBytes.getPlain() - array.length);
   }
 
-  void giveBack(byte[] array) {
+  public void giveBack(byte[] array) {
     forget(array);
     int i = Integer.numberOfTrailingZeros(array.length / ARRAY_BYTES);
     if (i < ARRAY_CLASSES
@@ -94,7 +94,7 @@ final class BufferPool {
   }
 
   /// Called after the event loop has ended.
-  void close() {
+  public void close() {
     output.release();
   }
 }

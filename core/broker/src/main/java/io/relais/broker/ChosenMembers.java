@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// @param elsewhere groups whose member is on another node, which chooses it
 /// @param queued groups that get the message through their queue, and choose a member later
-record ChosenMembers(
+public record ChosenMembers(
     List<Subscription> here, List<Elsewhere> elsewhere, List<SubscriptionFilter> queued) {
   static final ChosenMembers NOBODY = onlyHere(List.of());
 
@@ -22,7 +22,7 @@ record ChosenMembers(
   /// What the other nodes must know, so that each group gets the message once.
   ///
   /// @param own the name of this node
-  List<Command.Served> served(String own) {
+  public List<Command.Served> served(String own) {
     if (here.isEmpty() && elsewhere.isEmpty() && queued.isEmpty()) {
       return List.of();
     }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: any loop. Limits: [#ON_THE_WAY_MAX] events that are not published yet. Further ones are
 /// dropped and counted. The same happens if another loop cannot keep up.
-final class ClientEvents {
+public final class ClientEvents {
   static final int ON_THE_WAY_MAX = 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientEvents.class);
@@ -57,7 +57,8 @@ final class ClientEvents {
   private final CalendarTime calendar;
   private final AtomicInteger onTheWay = new AtomicInteger();
 
-  ClientEvents(boolean on, List<Distributor> distributors, Drops drops, CalendarTime calendar) {
+  public ClientEvents(
+      boolean on, List<Distributor> distributors, Drops drops, CalendarTime calendar) {
     this.calendar = calendar;
     this.on = on;
     this.distributors = distributors;
@@ -69,7 +70,7 @@ final class ClientEvents {
     on = wanted;
   }
 
-  void observe(ClientObserver only) {
+  public void observe(ClientObserver only) {
     observer = only;
     drops.tellAll(only::onDropped);
   }
@@ -99,7 +100,7 @@ final class ClientEvents {
   }
 
   /// @param reason null: the connection was lost
-  static String word(@Nullable ReasonCode reason) {
+  public static String word(@Nullable ReasonCode reason) {
     return switch (reason) {
       case null -> "connection-lost";
       case SUCCESS, DISCONNECT_WITH_WILL -> "client-disconnected";
@@ -107,12 +108,12 @@ final class ClientEvents {
     };
   }
 
-  void subscribed(Loop loop, Client client, StoredSubscription subscription) {
+  public void subscribed(Loop loop, Client client, StoredSubscription subscription) {
     tell(one -> one.onSubscribed(client, subscription.filter().text(), subscription.qos()));
     announce(SUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
   }
 
-  void unsubscribed(Loop loop, Client client, StoredSubscription subscription) {
+  public void unsubscribed(Loop loop, Client client, StoredSubscription subscription) {
     tell(one -> one.onUnsubscribed(client, subscription.filter().text()));
     announce(UNSUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
   }
@@ -196,7 +197,7 @@ final class ClientEvents {
   /// Reports a dropped message. Any thread. The event is published later, because this can be
   /// called in the middle of a delivery. There are no events for dropped events, because they could
   /// cause each other forever.
-  void dropped(Drop drop) {
+  public void dropped(Drop drop) {
     if (!on || drop.topic().startsWith("$events/")) {
       return;
     }

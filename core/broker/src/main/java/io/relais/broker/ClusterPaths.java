@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// crossed the links. With QoS 1, these are [Crossings].
 ///
 /// Owner: the publisher's loop.
-final class ClusterPaths implements PublishPaths {
+public final class ClusterPaths implements PublishPaths {
   /// A fast publisher always has messages in the log. After this many that only follow others, it
   /// pauses until it has none.
   private static final int FOLLOWERS_MAX = 256;
 
-  /// Nobody waits for a link longer than this, see [Barrier].
+  /// Nobody waits for a link longer than this, see `Barrier`.
   private static final long CROSSING_MILLIS = 1_000;
 
   private static final Outcome CROSSED = new Outcome.Appended(0, false, List.of());
@@ -45,7 +45,7 @@ final class ClusterPaths implements PublishPaths {
   private @Nullable Runnable afterWrites;
   private boolean paused;
 
-  ClusterPaths(
+  public ClusterPaths(
       ConnectionControl connection,
       Distributor distributor,
       Store store,

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// The queues in the configuration, by name.
 ///
 /// Owner: any thread. A change replaces the whole map.
-final class ConfiguredQueues {
+public final class ConfiguredQueues {
   private volatile Map<String, SubscriptionFilter> byName = Map.of();
 
-  void set(List<SubscriptionFilter> queues) {
+  public void set(List<SubscriptionFilter> queues) {
     byName =
         queues.stream().collect(toUnmodifiableMap(one -> requireNonNull(one.group()), one -> one));
   }
 
   /// The configured queue that has the name of this one, or null.
-  @Nullable SubscriptionFilter withNameOf(SubscriptionFilter queue) {
+  public @Nullable SubscriptionFilter withNameOf(SubscriptionFilter queue) {
     return byName.get(requireNonNull(queue.group()));
   }
 }

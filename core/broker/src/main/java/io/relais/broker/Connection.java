@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// - [Lifecycle] ends the connection.
 ///
 /// Owner: its loop. Limits: [Deadlines], and the limits of these types.
-final class Connection extends ChannelInboundHandlerAdapter implements SessionConnection {
+public final class Connection extends ChannelInboundHandlerAdapter implements SessionConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /// How long the store can be silent before clients are refused.
@@ -67,7 +67,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SessionCo
   private final SessionClaim claim;
 
   /// @param channel is active and has a [Peer#KEY]
-  Connection(Services services, LoopParts parts, OpenListener via, Channel channel) {
+  public Connection(Services services, LoopParts parts, OpenListener via, Channel channel) {
     this.services = services;
     this.parts = parts;
     this.loop = parts.loop();
@@ -479,7 +479,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SessionCo
 
   // ---- parts
 
-  OpenListener via() {
+  public OpenListener via() {
     return via;
   }
 
@@ -515,7 +515,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SessionCo
     return reader;
   }
 
-  Admission admission() {
+  public Admission admission() {
     return admission;
   }
 
@@ -542,7 +542,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SessionCo
   }
 
   /// Null until the client asks for a session, see [SessionClaim#session].
-  @Nullable Session session() {
+  public @Nullable Session session() {
     return claim.session();
   }
 

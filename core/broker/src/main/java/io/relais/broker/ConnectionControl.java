@@ -3,10 +3,10 @@ package io.relais.broker;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 
-/// What [Inbound] and [Outbound] need from the connection of their client.
+/// What `Inbound` and `Outbound` need from the connection of their client.
 ///
 /// Owner: the connection's loop.
-interface ConnectionControl {
+public interface ConnectionControl {
   String POLICY_FAILED = "a policy has failed";
 
   /// The client IDs of this node's bridges start with this.

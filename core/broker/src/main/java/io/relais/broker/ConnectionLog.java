@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: any thread. `relais-connections` writes the lines, because the log can block. Limits:
 /// [#WAITING_MAX] lines. The log says how many more were left out.
-final class ConnectionLog {
+public final class ConnectionLog {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLog.class);
   private static final int WAITING_MAX = 10_000;
   private static final int NAME_CHARS_MAX = 128;
@@ -36,7 +36,7 @@ final class ConnectionLog {
           (unused, unused2) -> leftOut.incrementAndGet());
   private volatile boolean on;
 
-  ConnectionLog(boolean on) {
+  public ConnectionLog(boolean on) {
     this.on = on;
   }
 

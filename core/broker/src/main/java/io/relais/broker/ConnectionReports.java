@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// go.
 ///
 /// Owner: any loop.
-final class ConnectionReports {
+public final class ConnectionReports {
   private final RefusalLog refusals;
   private final ConnectionLog log;
   private final ClientEvents events;
   private final Flapping flapping;
 
-  ConnectionReports(
+  public ConnectionReports(
       RefusalLog refusals, ConnectionLog log, ClientEvents events, Flapping flapping) {
     this.refusals = refusals;
     this.log = log;
@@ -28,20 +28,20 @@ final class ConnectionReports {
   }
 
   /// Any thread.
-  void change(BrokerSettings settings) {
+  public void change(BrokerSettings settings) {
     flapping.change(settings.flapping());
     events.turn(settings.mqtt().events());
     refusals.turn(settings.logsRefusals());
     log.turn(settings.logsConnections());
   }
 
-  void onRefused(Peer peer, @Nullable ReasonCode reason, Cause cause) {
+  public void onRefused(Peer peer, @Nullable ReasonCode reason, Cause cause) {
     if (reason != ReasonCode.USE_ANOTHER_SERVER && reason != ReasonCode.SERVER_MOVED) {
       refusals.onRefused(peer.address(), peer.listener(), cause);
     }
   }
 
-  void onConnected(
+  public void onConnected(
       Loop loop, Client client, boolean cleanStart, int keepAliveSeconds, boolean isOfBridge) {
     events.connected(loop, client);
     log.connected(client, cleanStart, keepAliveSeconds);
@@ -51,17 +51,17 @@ final class ConnectionReports {
   }
 
   /// The broker is about to end the connection of a client.
-  void onDisconnecting(Peer peer, String clientId, ReasonCode reason, @Nullable String why) {
+  public void onDisconnecting(Peer peer, String clientId, ReasonCode reason, @Nullable String why) {
     refusals.onDisconnect(peer, clientId, reason, why);
   }
 
   /// @param reason null: the connection was lost
-  void onDisconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
+  public void onDisconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
     log.disconnected(client, reason);
     events.disconnected(loop, client, reason);
   }
 
-  Client attached(Client client, Packet.Connect said) {
+  public Client attached(Client client, Packet.Connect said) {
     return events.attached(client, said);
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// important packets and events. While somebody watches the client, every packet is recorded.
 ///
 /// Owner: the connection's loop.
-final class ConnectionTrace {
+public final class ConnectionTrace {
   private final Timeline timeline;
   private final Watches watches;
   private final Outbox outbox;
@@ -25,7 +25,7 @@ final class ConnectionTrace {
   private @Nullable String claimedName; // the user name in CONNECT, until the log-in is over
   private @Nullable Probe probe; // null: nobody watches this client
 
-  ConnectionTrace(Timeline timeline, Watches watches, Outbox outbox, SocketAddress address) {
+  public ConnectionTrace(Timeline timeline, Watches watches, Outbox outbox, SocketAddress address) {
     this.timeline = timeline;
     this.watches = watches;
     this.outbox = outbox;
@@ -33,25 +33,25 @@ final class ConnectionTrace {
   }
 
   /// @param claimed the user name in CONNECT, which nobody has checked yet
-  void onConnect(Client asking, @Nullable String claimed) {
+  public void onConnect(Client asking, @Nullable String claimed) {
     claimedName = claimed;
     onRenamed(asking);
   }
 
   /// The client has another client ID or user name than before.
-  void onRenamed(Client known) {
+  public void onRenamed(Client known) {
     client = known;
     lookForWatches();
   }
 
   /// The login is complete, so the user name in CONNECT no longer matters.
-  void onOpen() {
+  public void onOpen() {
     claimedName = null;
     lookForWatches();
   }
 
   /// Starts or stops recording all packets, depending on whether somebody watches this client.
-  void lookForWatches() {
+  public void lookForWatches() {
     if (client == null || probe == null && watches.isEmpty()) {
       return;
     }
@@ -66,21 +66,21 @@ final class ConnectionTrace {
   }
 
   /// Records a packet before it is handled, if somebody watches the client.
-  void received(byte[] array, int at, int end) {
+  public void received(byte[] array, int at, int end) {
     if (probe != null) {
       probe.received(array, at, end);
     }
   }
 
   /// Records a packet in the timeline, if it is one of the important types.
-  void tell(Direction direction, Packet packet, ProtocolVersion version, int bytes) {
+  public void tell(Direction direction, Packet packet, ProtocolVersion version, int bytes) {
     if (timeline.isOn() && Timeline.isControl(packet.type())) {
       timeline.packet(id(), username(), written(), direction, packet, version, bytes);
     }
   }
 
   /// Records an event that is not a packet.
-  void note(String sentence) {
+  public void note(String sentence) {
     if (client != null && (timeline.isOn() || probe != null)) {
       TimelineEntry entry = timeline.note(id(), username(), written(), sentence);
       if (probe != null) {
@@ -89,11 +89,11 @@ final class ConnectionTrace {
     }
   }
 
-  boolean isWatched() {
+  public boolean isWatched() {
     return probe != null;
   }
 
-  void refusedMessage(String topic, String why) {
+  public void refusedMessage(String topic, String why) {
     TimelineEntry entry = timeline.refusedMessage(id(), username(), written(), topic, why);
     if (probe != null) {
       probe.tell(entry);
@@ -102,7 +102,7 @@ final class ConnectionTrace {
 
   /// Releases what belongs to CONNECT, because a running login check may still refer to this
   /// connection.
-  void close() {
+  public void close() {
     claimedName = null;
   }
 

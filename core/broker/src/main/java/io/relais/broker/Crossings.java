@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// take the log. By then the node would ignore the frame, see [RemoteNode#takes].
 ///
 /// Owner: the loop. Limits: [#BYTES_MAX] in [#TURNS_MAX] wait for their confirmation.
-final class Crossings {
+public final class Crossings {
   private static final Logger LOG = LoggerFactory.getLogger(Crossings.class);
 
   private static final long BYTES_MAX = 8 << 20;
@@ -28,7 +28,7 @@ final class Crossings {
   private static final long LOOKS_EACH_MILLIS = 50;
 
   /// Learns what became of a message. The calls have the order of the messages.
-  interface Sender {
+  public interface Sender {
     /// @param isConfirmed whether all of its nodes have passed it to their subscribers
     void onSettled(boolean isConfirmed);
   }
@@ -76,7 +76,7 @@ final class Crossings {
     this.loop = loop;
   }
 
-  boolean hasRoomFor(Delivery message) {
+  public boolean hasRoomFor(Delivery message) {
     return !hasFailed
         && bytes < BYTES_MAX
         && sent.size() < TURNS_MAX
@@ -84,7 +84,7 @@ final class Crossings {
   }
 
   /// Sends the loop's current message at the end of the turn.
-  void add(Delivery message, RemoteSubscriber[] nodes, Sender sender) {
+  public void add(Delivery message, RemoteSubscriber[] nodes, Sender sender) {
     Turn turn = current;
     if (turn == null) {
       turn = new Turn(++number);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// kind of QoS, however many subscribers get it. The loop uses the same object for all messages.
 ///
 /// Owner: the loop. The arrays that it refers to are valid until the next message.
-final class Delivery {
+public final class Delivery {
   private static final byte[] NONE = {};
   private static final int SCRATCH_KEPT_MAX = 1 << 20;
   private static final int FORMS = 4;
@@ -70,7 +70,7 @@ final class Delivery {
   }
 
   /// @param routes finds the meters of a topic; null: nothing is measured
-  void meterBy(@Nullable RouteCache routes) {
+  public void meterBy(@Nullable RouteCache routes) {
     metered = routes;
   }
 
@@ -79,7 +79,7 @@ final class Delivery {
   }
 
   /// Counts the message as not delivered, see [Loop#dropped].
-  void countDrop(Loop on, DropReason reason, @Nullable String clientId) {
+  public void countDrop(Loop on, DropReason reason, @Nullable String clientId) {
     on.dropped(reason, clientId, topic, publisher, qos, payloadLength);
   }
 
@@ -94,7 +94,7 @@ final class Delivery {
   ///
   /// @param namesTopic whether the packet contains the topic of the route. If not, the topic was
   ///   rewritten or is given by an alias
-  void begin(
+  public void begin(
       PublishView view,
       boolean namesTopic,
       Route route,
@@ -143,7 +143,7 @@ final class Delivery {
   }
 
   /// Starts with a message from the store or a backlog.
-  void begin(Message message, long nowMillis) {
+  public void begin(Message message, long nowMillis) {
     end();
     this.topic = message.topic();
     this.meters = meters(message);
@@ -167,7 +167,7 @@ final class Delivery {
 
   /// Begins a message, unless it is the current one. So it is prepared only once if several
   /// sessions get it in a row.
-  Delivery of(Message next, long nowMillis) {
+  public Delivery of(Message next, long nowMillis) {
     if (message != next) {
       begin(next, nowMillis);
     }
@@ -175,7 +175,7 @@ final class Delivery {
   }
 
   /// The message as the clients of its tenant get it. It is valid as long as this one.
-  Delivery unmounted(Mount mount) {
+  public Delivery unmounted(Mount mount) {
     if (unmounted == null) {
       unmounted = new Delivery(counters, loop);
     }
@@ -198,7 +198,7 @@ final class Delivery {
   }
 
   /// Releases the arrays, because the loop reuses them.
-  void end() {
+  public void end() {
     if (unmounted != null) {
       unmounted.end();
     }
@@ -214,35 +214,35 @@ final class Delivery {
   }
 
   /// Records what happens to this message.
-  void follow(@Nullable MessageTrace in) {
+  public void follow(@Nullable MessageTrace in) {
     trace = in;
   }
 
-  @Nullable MessageTrace trace() {
+  public @Nullable MessageTrace trace() {
     return trace;
   }
 
-  int qos() {
+  public int qos() {
     return qos;
   }
 
-  String topic() {
+  public String topic() {
     return topic;
   }
 
-  boolean retain() {
+  public boolean retain() {
     return retain;
   }
 
-  int payloadBytes() {
+  public int payloadBytes() {
     return payloadLength;
   }
 
-  byte[] payloadArray() {
+  public byte[] payloadArray() {
     return payloadArray;
   }
 
-  int payloadStart() {
+  public int payloadStart() {
     return payloadStart;
   }
 
@@ -251,7 +251,7 @@ final class Delivery {
     return frame;
   }
 
-  @Nullable String publisher() {
+  public @Nullable String publisher() {
     return publisher;
   }
 
@@ -260,7 +260,7 @@ final class Delivery {
   }
 
   /// Returns a copy that can be kept. It is created only once.
-  Message message() {
+  public Message message() {
     Message made = message;
     if (made == null) {
       made =
@@ -287,7 +287,7 @@ final class Delivery {
   /// @param packetId 0 for QoS 0
   /// @return the number of bytes, or -1 if the packet is longer than `lengthMax`. Then nothing is
   ///   written
-  int write(
+  public int write(
       Outbox out, boolean v5, int qos, boolean retain, boolean dup, int packetId, int lengthMax) {
     int form = form(v5, qos > 0);
     if (headLength[form] == 0) {
@@ -318,7 +318,7 @@ final class Delivery {
   }
 
   /// Writes the publisher and an MQTT 5.0 PUBLISH, for another node.
-  void writeForNode(ByteWriter to) {
+  public void writeForNode(ByteWriter to) {
     int form = form(true, qos > 0);
     if (headLength[form] == 0) {
       encode(form, true, qos > 0);
@@ -335,7 +335,7 @@ final class Delivery {
   ///
   /// @param alias 0: none
   /// @param aliasIsKnown if true, the packet does not contain the topic
-  int writeOwn(
+  public int writeOwn(
       Outbox out,
       int qos,
       boolean retain,

@@ -2,7 +2,7 @@ package io.relais.broker;
 
 /// What happened to a message for one session. If it was dropped, the reason has already been
 /// counted.
-enum DeliveryOutcome {
+public enum DeliveryOutcome {
   SENT,
   /// Waits because the window or the socket is full.
   QUEUED,

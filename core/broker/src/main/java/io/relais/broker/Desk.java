@@ -20,14 +20,14 @@ import java.util.function.Function;
 /// thread of the desk or on a loop, so code that continues there must not wait.
 ///
 /// Owner: the broker. Any thread may ask.
-final class Desk implements AutoCloseable {
+public final class Desk implements AutoCloseable {
   private final Directory directory;
   private final List<LoopParts> loops;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("relais-desk").factory());
   private final Lane lane; // used on the thread of the desk only
 
-  Desk(Store store, Directory directory, List<LoopParts> loops) {
+  public Desk(Store store, Directory directory, List<LoopParts> loops) {
     this.directory = directory;
     this.loops = loops;
     this.lane = store.lane(this::execute);
@@ -42,7 +42,7 @@ final class Desk implements AutoCloseable {
     }
   }
 
-  CompletableFuture<Outcome> submit(Command command) {
+  public CompletableFuture<Outcome> submit(Command command) {
     var answer = new CompletableFuture<Outcome>();
     execute(
         () -> {
@@ -53,7 +53,7 @@ final class Desk implements AutoCloseable {
   }
 
   /// Reads the state. In a cluster, commands without an outcome may not be in it yet.
-  <T> CompletableFuture<T> askState(Function<KeptState, T> question) {
+  public <T> CompletableFuture<T> askState(Function<KeptState, T> question) {
     var answer = new CompletableFuture<T>();
     execute(
         () -> {
@@ -64,7 +64,7 @@ final class Desk implements AutoCloseable {
   }
 
   /// The stored sessions of these clients, by client id. Clients without one are left out.
-  CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
+  public CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
     return askState(
         state -> {
           Map<String, KeptSession> found = new HashMap<>();
@@ -80,7 +80,7 @@ final class Desk implements AutoCloseable {
 
   /// Asks the sessions of these clients, each on its loop. Clients that are not connected are left
   /// out.
-  <T> CompletableFuture<Map<String, T>> askSessions(
+  public <T> CompletableFuture<Map<String, T>> askSessions(
       List<String> clientIds, Function<Session, T> question) {
     Map<Loop, List<Session>> byLoop = new HashMap<>();
     for (String id : clientIds) {
@@ -116,7 +116,7 @@ final class Desk implements AutoCloseable {
   }
 
   /// Asks every loop for a list, and joins the lists.
-  <T> CompletableFuture<List<T>> askLoops(Function<LoopParts, List<T>> question) {
+  public <T> CompletableFuture<List<T>> askLoops(Function<LoopParts, List<T>> question) {
     CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());
     for (LoopParts parts : loops) {
       all =

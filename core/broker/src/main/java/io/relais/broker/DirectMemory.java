@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /// room for other clients.
 ///
 /// Owner: the loop whose clients it closes.
-final class DirectMemory {
+public final class DirectMemory {
   private final Loop loop;
   private final Supplier<List<Outbox>> outboxes;
   private final long bytesMax;
@@ -20,14 +20,14 @@ final class DirectMemory {
 
   /// @param outboxes those of all clients of the loop
   /// @param memoryBytes the memory of the broker. It is the limit if the JVM allows more
-  DirectMemory(Loop loop, Supplier<List<Outbox>> outboxes, long memoryBytes, int loops) {
+  public DirectMemory(Loop loop, Supplier<List<Outbox>> outboxes, long memoryBytes, int loops) {
     this.loop = loop;
     this.outboxes = outboxes;
     this.bytesMax = Math.min(memoryBytes, PlatformDependent.maxDirectMemory());
     this.loops = loops;
   }
 
-  void onTick() {
+  public void onTick() {
     if (PlatformDependent.usedDirectMemory() > bytesMax / 2) {
       closeSlowReaders();
     }

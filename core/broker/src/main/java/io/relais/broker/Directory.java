@@ -9,36 +9,36 @@ import org.jspecify.annotations.Nullable;
 /// The connected sessions of this node, by client ID.
 ///
 /// Owner: any thread. Each change is one atomic step.
-final class Directory {
+public final class Directory {
   private final Store store;
   private final ConcurrentHashMap<String, Session> byClientId = new ConcurrentHashMap<>();
 
   private final AtomicInteger persistent = new AtomicInteger();
 
-  Directory(Store store) {
+  public Directory(Store store) {
     this.store = store;
   }
 
   /// @return the old session with this client ID, which must end before the new one begins
-  @Nullable Session put(Session session) {
+  public @Nullable Session put(Session session) {
     Session old = byClientId.put(session.clientId(), session);
     persistent.addAndGet(
         (session.isPersistent() ? 1 : 0) - (old != null && old.isPersistent() ? 1 : 0));
     return old;
   }
 
-  void remove(Session session) {
+  public void remove(Session session) {
     if (byClientId.remove(session.clientId(), session) && session.isPersistent()) {
       persistent.decrementAndGet();
     }
   }
 
-  @Nullable Session get(String clientId) {
+  public @Nullable Session get(String clientId) {
     return byClientId.get(clientId);
   }
 
   /// The node to which a client is connected; null: it is offline or unknown.
-  @Nullable String nodeOf(String clientId) {
+  public @Nullable String nodeOf(String clientId) {
     if (get(clientId) != null) {
       return store.node();
     }
@@ -47,16 +47,16 @@ final class Directory {
   }
 
   /// In no particular order.
-  Set<String> clientIds() {
+  public Set<String> clientIds() {
     return byClientId.keySet();
   }
 
   /// How many of them outlive their connection.
-  int persistent() {
+  public int persistent() {
     return persistent.get();
   }
 
-  int size() {
+  public int size() {
     return byClientId.size();
   }
 }

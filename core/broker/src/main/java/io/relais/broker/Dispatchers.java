@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The dispatchers of this node, one for each shared queue.
 ///
 /// Owner: the applier adds and removes them, any loop may look one up.
-final class Dispatchers implements RemoteNodes.GroupObserver {
+public final class Dispatchers implements RemoteNodes.GroupObserver {
   private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
   private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>(); // in this batch
   private final List<Loop> loops;
@@ -20,18 +20,18 @@ final class Dispatchers implements RemoteNodes.GroupObserver {
   private final boolean clustered;
   private @Nullable RemoteNodes remote;
 
-  Dispatchers(List<Loop> loops, SubscriptionTree tree, boolean clustered) {
+  public Dispatchers(List<Loop> loops, SubscriptionTree tree, boolean clustered) {
     this.loops = loops;
     this.tree = tree;
     this.clustered = clustered;
   }
 
   /// Called once, before the applier runs.
-  void start(RemoteNodes nodes) {
+  public void start(RemoteNodes nodes) {
     remote = nodes;
   }
 
-  void begin(SubscriptionFilter filter, long queue) {
+  public void begin(SubscriptionFilter filter, long queue) {
     if (remote == null) {
       throw new IllegalStateException("A queue begins before the broker has started");
     }
@@ -41,14 +41,14 @@ final class Dispatchers implements RemoteNodes.GroupObserver {
     dispatcher.wake();
   }
 
-  void orphaned(SubscriptionFilter filter, long below) {
+  public void orphaned(SubscriptionFilter filter, long below) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
       dispatcher.onOrphaned(below);
     }
   }
 
-  void end(SubscriptionFilter filter) {
+  public void end(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.remove(filter);
     if (dispatcher != null) {
       offered.remove(dispatcher);
@@ -56,7 +56,7 @@ final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  void offered(SubscriptionFilter filter, QueueEntry entry) {
+  public void offered(SubscriptionFilter filter, QueueEntry entry) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
       offered.computeIfAbsent(dispatcher, absent -> new ArrayList<>()).add(entry);
@@ -64,7 +64,7 @@ final class Dispatchers implements RemoteNodes.GroupObserver {
   }
 
   /// Called at the end of a batch.
-  void flush(Inflow inflow) {
+  public void flush(Inflow inflow) {
     if (!offered.isEmpty()) {
       offered.forEach((dispatcher, entries) -> dispatcher.onOffered(entries, inflow));
       offered.clear();

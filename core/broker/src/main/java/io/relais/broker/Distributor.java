@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// loop, otherwise with a [HandOff].
 ///
 /// Owner: the loop.
-final class Distributor implements Loop.HandOffs {
+public final class Distributor implements Loop.HandOffs {
   private final Loop loop;
   private final Router router;
   private final PublishTracing tracing;
@@ -41,7 +41,7 @@ final class Distributor implements Loop.HandOffs {
   private long behind;
   private long stamp; // tells messages apart
 
-  Distributor(Loop loop, Router router, PublishTracing tracing) {
+  public Distributor(Loop loop, Router router, PublishTracing tracing) {
     this.loop = loop;
     this.router = router;
     this.tracing = tracing;
@@ -50,39 +50,39 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// Called once, before there are connections.
-  void start(List<Distributor> all) {
+  public void start(List<Distributor> all) {
     handOffs = all.stream().map(to -> new HandOff(loop, to)).toArray(HandOff[]::new);
     loop.start(all.stream().map(Distributor::loop).toList(), this);
   }
 
-  Loop loop() {
+  public Loop loop() {
     return loop;
   }
 
-  Router router() {
+  public Router router() {
     return router;
   }
 
-  PublishTracing tracing() {
+  public PublishTracing tracing() {
     return tracing;
   }
 
-  RouteCache routes() {
+  public RouteCache routes() {
     return routes;
   }
 
   /// Lets cluster forwarding send its own batches with each [#flush]. Call this before [#start].
-  void afterFlush(Runnable action) {
+  public void afterFlush(Runnable action) {
     afterFlush = action;
   }
 
   /// The message that the loop is handling.
-  Delivery delivery() {
+  public Delivery delivery() {
     return delivery;
   }
 
   /// Reads a PUBLISH that another loop has already checked.
-  PublishView frame(byte[] array, int start, int end, boolean v5) {
+  public PublishView frame(byte[] array, int start, int end, boolean v5) {
     PacketDecoder.publishTrusted(
         v5 ? ProtocolVersion.MQTT_5 : ProtocolVersion.MQTT_3_1_1, array, start, end, handed);
     return handed;
@@ -95,7 +95,7 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// Called at the end of a turn.
-  void flush() {
+  public void flush() {
     assert loop.inEventLoop();
     for (HandOff handOff : handOffs) {
       handOff.flush();
@@ -119,7 +119,7 @@ final class Distributor implements Loop.HandOffs {
 
   /// From now on, other nodes deliver what this loop sends them only after the messages of the log
   /// up to a position.
-  void sendBehind(long position) {
+  public void sendBehind(long position) {
     behind = Math.max(behind, position);
   }
 
@@ -129,7 +129,7 @@ final class Distributor implements Loop.HandOffs {
   ///
   /// @param stored persistent sessions get the message from their queues, and other nodes through
   ///   the log
-  void distribute(Route route, ChosenMembers chosen, boolean stored) {
+  public void distribute(Route route, ChosenMembers chosen, boolean stored) {
     assert loop.inEventLoop();
     distributeHere(route, chosen, stored, true);
     if (!stored) {
@@ -154,7 +154,7 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// Sends a client's message after it was stored.
-  void distributeStored(
+  public void distributeStored(
       Message message, Route route, ChosenMembers chosen, @Nullable MessageTrace trace) {
     delivery.begin(message, loop.nowMillis());
     delivery.follow(trace);
@@ -165,7 +165,7 @@ final class Distributor implements Loop.HandOffs {
   /// Sends a message of another node to the subscribers on this one.
   ///
   /// @param stored persistent sessions get such a message only from their queues
-  void distributeFromNode(Route route, boolean stored) {
+  public void distributeFromNode(Route route, boolean stored) {
     delivery.follow(tracing.resume(delivery, route));
     tap(route, false);
     sendToLoops(route, stored);
@@ -173,7 +173,7 @@ final class Distributor implements Loop.HandOffs {
 
   /// Sends the message to a member of a shared group on this node. If there is none any more,
   /// another node gets the message for one of its members.
-  void distributeToMember(SubscriptionFilter filter, Route route) {
+  public void distributeToMember(SubscriptionFilter filter, Route route) {
     SharedGroup group = router.group(filter);
     Subscription member =
         group == null ? null : group.choose(delivery.publisher(), delivery.topic());
@@ -237,7 +237,7 @@ final class Distributor implements Loop.HandOffs {
   // ---- shared groups
 
   /// Chooses a member of each shared group. Groups with a queue choose later.
-  ChosenMembers choose(Route route) {
+  public ChosenMembers choose(Route route) {
     if (route.groups().length == 0 && route.remoteGroups().length == 0) {
       return ChosenMembers.NOBODY;
     }
@@ -247,7 +247,7 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// The same for a message that the loop does not deal with yet.
-  ChosenMembers choose(Message one, Route route) {
+  public ChosenMembers choose(Message one, Route route) {
     delivery.begin(one, loop.nowMillis());
     ChosenMembers chosen = choose(route);
     delivery.end();
@@ -306,14 +306,14 @@ final class Distributor implements Loop.HandOffs {
   // ---- messages of the broker, and messages that are sent again
 
   /// Publishes a message of the broker that is not stored, such as an event.
-  void publish(Message own) {
+  public void publish(Message own) {
     Route route = begin(own, false, true);
     distribute(route, choose(route), false);
     delivery.end();
   }
 
   /// Publishes a message of the broker after it was stored.
-  void publishStored(Message own, ChosenMembers chosen) {
+  public void publishStored(Message own, ChosenMembers chosen) {
     distribute(begin(own, true, true), chosen, true);
     delivery.end();
   }
@@ -322,7 +322,7 @@ final class Distributor implements Loop.HandOffs {
   ///
   /// @param queued shared groups that already have it in their queue
   /// @param once whether this node does what must happen only once
-  void publishFromState(Message own, List<SubscriptionFilter> queued, boolean once) {
+  public void publishFromState(Message own, List<SubscriptionFilter> queued, boolean once) {
     Route route = begin(own, true, once);
     ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
     distributeHere(route, chosen, true, once);
@@ -334,7 +334,7 @@ final class Distributor implements Loop.HandOffs {
   ///
   /// @param chosen the shared groups for which that node has chosen this one
   /// @param unknown whether that node did not know a group, so that a member on this one gets it
-  void publishFromNode(
+  public void publishFromNode(
       Message stored, List<SubscriptionFilter> chosen, Predicate<SubscriptionFilter> unknown) {
     Route route = begin(stored, true, false);
     List<Subscription> members = new ArrayList<>(route.groups().length);
@@ -376,7 +376,7 @@ final class Distributor implements Loop.HandOffs {
 
   /// Sends messages to other members of a shared group, because the chosen member did not get them.
   /// If the group has a queue, they go there.
-  void passOn(List<Message> messages, SubscriptionFilter filter) {
+  public void passOn(List<Message> messages, SubscriptionFilter filter) {
     assert loop.inEventLoop();
     if (!router.hasQueue(filter)) {
       messages.forEach(one -> chooseAgain(one, filter));
@@ -397,7 +397,8 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// Sends a stored message to groups whose queue ended before the store received it.
-  void chooseWhereQueueEnded(Message message, ChosenMembers chosen, Outcome.Appended stored) {
+  public void chooseWhereQueueEnded(
+      Message message, ChosenMembers chosen, Outcome.Appended stored) {
     for (int i = 0; i < chosen.queued().size(); i++) {
       SubscriptionFilter group = chosen.queued().get(i);
       if (!stored.groups().contains(group)) {
@@ -407,7 +408,7 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// Sends a message to any member of a shared group.
-  void chooseAgain(Message one, SubscriptionFilter filter) {
+  public void chooseAgain(Message one, SubscriptionFilter filter) {
     assert loop.inEventLoop();
     loop.updateTime();
     Route route = routes.of(one.topic(), one.topicBytes());
@@ -519,7 +520,7 @@ final class Distributor implements Loop.HandOffs {
   }
 
   /// The sessions of this loop that match a route, with their subscriptions.
-  Map<String, List<StoredSubscription>> matching(Route route) {
+  public Map<String, List<StoredSubscription>> matching(Route route) {
     assert loop.inEventLoop();
     SubscriptionList[] lists = route.byLoop()[loop.index()];
     if (lists == null) {

@@ -10,12 +10,12 @@ import java.util.List;
 ///
 /// Owner: any thread. Limits: [#BYTES_MAX]. If the node falls further behind, the oldest messages
 /// are forgotten here.
-final class Entrusted {
+public final class Entrusted {
   private static final long BYTES_MAX = 16 << 20;
 
   /// @param position of the command that published the message. It is the same on all nodes
   /// @param group a member of it gets the message
-  record Entry(long position, Message message, SubscriptionFilter group) {}
+  public record Entry(long position, Message message, SubscriptionFilter group) {}
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
   private long bytes;

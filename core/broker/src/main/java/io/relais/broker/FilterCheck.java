@@ -34,7 +34,7 @@ public final class FilterCheck {
   private final Store store;
   private final ConfiguredQueues configuredQueues;
 
-  FilterCheck(
+  public FilterCheck(
       BrokerSettings settings,
       LiveRewrites rewrites,
       Store store,

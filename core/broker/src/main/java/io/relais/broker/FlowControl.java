@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// and recognizes messages that are stuck in flight.
 ///
 /// Owner: the session's loop.
-final class FlowControl {
+public final class FlowControl {
   /// A message counts as stuck after this time, or when this many later messages were acknowledged.
   private static final long STUCK_MILLIS = 30_000;
 
@@ -69,7 +69,7 @@ final class FlowControl {
     outbound.drain();
   }
 
-  int windowMax() {
+  public int windowMax() {
     return windowMax;
   }
 
@@ -95,18 +95,18 @@ final class FlowControl {
     window.finish(sent);
   }
 
-  int inFlightMessages() {
+  public int inFlightMessages() {
     return window.inFlight();
   }
 
   /// The unacknowledged messages, oldest first.
-  List<InFlight> inFlight(int most) {
+  public List<InFlight> inFlight(int most) {
     assert loop.inEventLoop();
     return window.unacknowledged().stream().limit(most).map(this::described).toList();
   }
 
   /// Whether stuck messages fill the window.
-  boolean isStalled() {
+  public boolean isStalled() {
     return window.inFlight() >= windowMax && described(window.unacknowledged().getLast()).stuck();
   }
 

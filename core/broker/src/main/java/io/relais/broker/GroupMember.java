@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()], [#accepts]
 /// and [#onQueueDeleted]. Limits: [#WAITING_MAX].
-final class GroupMember {
+public final class GroupMember {
   /// This many messages from shared queues may wait for one member, in addition to those in flight.
   private static final int WAITING_MAX = 256;
 
@@ -49,7 +49,7 @@ final class GroupMember {
     this.queue = queue;
   }
 
-  /// Routing knows only the [Subscriber] interface, whose sole implementation is [Outbound].
+  /// Routing knows only the `Subscriber` interface, whose sole implementation is [Outbound].
   static GroupMember of(Subscription subscription) {
     return ((Outbound) subscription.subscriber).groupMember();
   }
@@ -158,7 +158,7 @@ final class GroupMember {
   }
 
   /// Ends the connection, because MQTT has no other way to tell a consumer. Any thread.
-  void onQueueDeleted() {
+  public void onQueueDeleted() {
     loop.eventLoop()
         .execute(
             () -> {
@@ -187,7 +187,7 @@ final class GroupMember {
   }
 
   /// Keeps [#load()] up to date from now on, because the session is a member of a shared group.
-  void tellLoad(SubscriptionFilter filter) {
+  public void tellLoad(SubscriptionFilter filter) {
     if (groups.isEmpty()) {
       groups = new ArrayList<>(1);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// The message is always in the loop's [Delivery], even if it had to wait for the access rules.
 ///
 /// Owner: the session's loop. Limits: those of [PublishedTopics] and [PublishAcks].
-final class Inbound {
+public final class Inbound {
 
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -55,7 +55,7 @@ final class Inbound {
   private Lane.@Nullable Series series;
   private @Nullable WriteWait writeWait;
 
-  Inbound(
+  public Inbound(
       SessionStatus session,
       ConnectionControl connection,
       BrokerSettings settings,
@@ -79,7 +79,7 @@ final class Inbound {
     this.acks = new PublishAcks(session, connection, settings.limits().receiveMaximum());
   }
 
-  void open(Outcome.Claimed claimed) {
+  public void open(Outcome.Claimed claimed) {
     acks.open(claimed);
     paths.open();
   }
@@ -87,25 +87,25 @@ final class Inbound {
   /// The connection has ended.
   ///
   /// @param then see [PublishPaths#end]
-  void end(Runnable then) {
+  public void end(Runnable then) {
     topics.end();
     paths.end(then);
   }
 
   /// The access rules may have changed.
-  void onPolicy() {
+  public void onPolicy() {
     assert loop.inEventLoop();
     allowed = null;
   }
 
   /// The rewrite rules or the client's name have changed.
-  void onRewrites() {
+  public void onRewrites() {
     assert loop.inEventLoop();
     topics.onRewrites();
   }
 
   /// Null until the client publishes. Any thread.
-  @Nullable Traffic traffic() {
+  public @Nullable Traffic traffic() {
     PublishObserver existing = observer;
     return existing == null ? null : existing.traffic();
   }
@@ -118,17 +118,17 @@ final class Inbound {
   }
 
   /// Whether the client is waiting for acknowledgements.
-  boolean owesAcks() {
+  public boolean owesAcks() {
     return !acks.isEmpty();
   }
 
   /// The cluster has had no majority for some seconds.
-  void onSilentStore() {
+  public void onSilentStore() {
     assert loop.inEventLoop();
     paths.onSilentStore();
   }
 
-  void onPubrel(int packetId) {
+  public void onPubrel(int packetId) {
     assert loop.inEventLoop();
     acks.onPubrel(packetId);
   }
@@ -136,7 +136,7 @@ final class Inbound {
   // ---- checks
 
   /// Handles a PUBLISH. The decoder has checked everything but the topic.
-  void accept(PublishView view) throws MalformedPacket {
+  public void accept(PublishView view) throws MalformedPacket {
     assert loop.inEventLoop();
     int payloadBytes = view.end() - view.payloadStart();
     observer().onReceived(payloadBytes);
@@ -347,7 +347,7 @@ final class Inbound {
     connection.resume(PauseReason.POLICY);
   }
 
-  /// A [MessageCopier] retains its copy only if the publisher could have retained the original.
+  /// A `MessageCopier` retains its copy only if the publisher could have retained the original.
   ///
   /// @return whether the message waits for that answer
   private boolean publishOrAsk(Delivery delivery, Route route, int packetId) {

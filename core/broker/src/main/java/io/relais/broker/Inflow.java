@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /// Those cannot be paused like a socket, so their thread waits here.
 ///
 /// Owner: any thread except a loop. Limits: [#KIB_MAX].
-final class Inflow {
+public final class Inflow {
   private static final int KIB_MAX = 32 * 1024;
   private static final long LOOKS_EACH_MILLIS = 2;
 
@@ -16,7 +16,7 @@ final class Inflow {
   /// Waits until there is room, and passes a task to a loop.
   ///
   /// @param bytes the size of the messages that the task delivers
-  void execute(Loop loop, long bytes, Runnable task) {
+  public void execute(Loop loop, long bytes, Runnable task) {
     int size = (int) Math.min(KIB_MAX, bytes / 1024 + 1);
     room.acquireUninterruptibly(size);
     loop.eventLoop()

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// the session. Then the channel closes, either at once or after our last packet.
 ///
 /// Owner: the connection's loop.
-final class Lifecycle implements SessionConnection.Termination {
+public final class Lifecycle implements SessionConnection.Termination {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
   /// How long a client that is sent away waits for the store, which may have no majority.
@@ -80,7 +80,7 @@ final class Lifecycle implements SessionConnection.Termination {
     return phase == Phase.OPENING;
   }
 
-  boolean isOpen() {
+  public boolean isOpen() {
     return phase == Phase.OPEN;
   }
 
@@ -250,7 +250,7 @@ final class Lifecycle implements SessionConnection.Termination {
     closeAfterSending(reason, Command.Parting.LOST);
   }
 
-  /// See [ConnectionControl#closeUndecided].
+  /// See `ConnectionControl.closeUndecided`.
   void closeUndecided(String why) {
     if (isOpening()) {
       loop.counters().increment(Counter.LOGINS_UNDECIDED);
@@ -367,14 +367,14 @@ final class Lifecycle implements SessionConnection.Termination {
   // ---- maintenance: the client should connect again, see MaintenanceReasonCodes
 
   /// This node drains. The client's will is published only if it does not come back in time.
-  void sendAway() {
+  public void sendAway() {
     assert loop.inEventLoop();
     ClusterControl cluster = store.control();
     sendTo(cluster == null ? null : cluster.otherServer(), "this node is draining");
   }
 
   /// The same with a chosen Server Reference.
-  void sendTo(@Nullable String other, String why) {
+  public void sendTo(@Nullable String other, String why) {
     Properties.Builder properties = Properties.builder();
     if (other != null) {
       properties.add(Property.SERVER_REFERENCE, other);
@@ -387,7 +387,7 @@ final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// The broker stops.
-  void shutDown() {
+  public void shutDown() {
     assert loop.inEventLoop();
     if (phase == Phase.OPEN) {
       closeAfterRelease(ReasonCode.SERVER_SHUTTING_DOWN, null, Properties.builder());
@@ -421,7 +421,7 @@ final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// Like [#disconnect], so the will is published.
-  void disconnectForMaintenance(ReasonCode reason, String why) {
+  public void disconnectForMaintenance(ReasonCode reason, String why) {
     logDisconnect(reason, why);
     if (phase == Phase.OPEN) {
       reportMaintenance(reason, why, Properties.builder());
@@ -513,7 +513,7 @@ final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  void closeNow() {
+  public void closeNow() {
     closeNow(null, Command.Parting.LOST, -1);
   }
 

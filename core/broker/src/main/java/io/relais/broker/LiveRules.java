@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /// The rules for clients that operators change while the broker runs.
 ///
 /// Owner: any thread.
-record LiveRules(
+public record LiveRules(
     LivePolicy policy,
     LiveBans bans,
     LiveRewrites rewrites,
     AtomicReference<@Nullable Interception> interception,
     AtomicReference<Tenancy> tenants) {
   /// Begins without bans, rewrite rules and interceptors.
-  LiveRules(Policy policy) {
+  public LiveRules(Policy policy) {
     this(
         new LivePolicy(policy),
         new LiveBans(),
@@ -30,7 +30,7 @@ record LiveRules(
         new AtomicReference<>(Tenancy.NONE));
   }
 
-  Tenancy tenancy() {
+  public Tenancy tenancy() {
     return requireNonNull(tenants.get());
   }
 }

@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 /// Owner: none, immutable. Any thread.
 ///
 /// @param isDrained whether the node drains, and no message waits for its store
-record LocalClients(Loop loop, Directory directory, BooleanSupplier isDrained)
+public record LocalClients(Loop loop, Directory directory, BooleanSupplier isDrained)
     implements Barrier.Duties {
-  LocalClients(Loop loop, Directory directory, Store store) {
+  public LocalClients(Loop loop, Directory directory, Store store) {
     this(loop, directory, () -> store.isDraining() && !store.hasWaitingMessages());
   }
 

@@ -9,7 +9,7 @@ import io.relais.protocol.Topics;
 ///
 /// Owner: the connection's loop. Limits: a number of bytes for the connection, and one for all
 /// connections of the loop.
-final class LongNames {
+public final class LongNames {
   static final int USUAL_BYTES = 128;
   private static final int USUAL_LEVELS = 10;
   private static final int LEVEL_BYTES = 90; // a node of the tree
@@ -18,23 +18,23 @@ final class LongNames {
   private final long max;
   private long taken;
 
-  LongNames(ByteBudget ofLoop, long max) {
+  public LongNames(ByteBudget ofLoop, long max) {
     this.ofLoop = ofLoop;
     this.max = max;
   }
 
-  static long bytesOf(SubscriptionFilter filter) {
+  public static long bytesOf(SubscriptionFilter filter) {
     int levels = Topics.levels(filter.filter());
     return 2 * bytesOf(filter.text().length()) // once whole, once in levels
         + (long) LEVEL_BYTES * Math.max(0, levels - USUAL_LEVELS);
   }
 
-  static long bytesOf(int length) {
+  public static long bytesOf(int length) {
     return Math.max(0, length - USUAL_BYTES);
   }
 
   /// @return false if there is no room. Then nothing changes
-  boolean take(long bytes) {
+  public boolean take(long bytes) {
     if (bytes == 0) {
       return true;
     }
@@ -46,13 +46,13 @@ final class LongNames {
   }
 
   /// Must not return more than was taken.
-  void giveBack(long bytes) {
+  public void giveBack(long bytes) {
     long given = Math.min(bytes, taken);
     taken -= given;
     ofLoop.giveBack(given);
   }
 
-  void giveBackAll() {
+  public void giveBackAll() {
     giveBack(taken);
   }
 }

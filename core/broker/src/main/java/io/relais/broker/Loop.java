@@ -32,14 +32,14 @@ import org.slf4j.LoggerFactory;
 /// everything at once: commands to the store, messages to other loops, and bytes to clients.
 ///
 /// Owner: its event loop. Any thread may call [#waitsForRelief] and [#controlCharacters].
-final class Loop {
+public final class Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
   private static final long RELIEF_MILLIS = 2; // the store may have caught up
-  static final int TICK_MILLIS = 250;
+  public static final int TICK_MILLIS = 250;
   private static final int ACKS_TIMED_OF_TICK = 64;
 
   /// Collects output of one client during a turn.
-  interface Buffered {
+  public interface Buffered {
     void flush();
 
     /// Ends the client's connection, because [#flush] has failed.
@@ -47,7 +47,7 @@ final class Loop {
   }
 
   /// Collects the messages for other loops and nodes during a turn.
-  interface HandOffs {
+  public interface HandOffs {
     void endTurn();
 
     /// Whether another loop cannot keep up with this one.
@@ -80,7 +80,7 @@ final class Loop {
   /// @param node the name of this node
   /// @param clock the log time in milliseconds
   /// @param meterDrop gets the topic of each dropped message, and the index of the loop
-  Loop(
+  public Loop(
       int index,
       String node,
       EventLoop eventLoop,
@@ -103,41 +103,41 @@ final class Loop {
   /// Called once, before the loop gets any task.
   ///
   /// @param loops all loops of the node
-  void start(List<Loop> loops, HandOffs toOthers) {
+  public void start(List<Loop> loops, HandOffs toOthers) {
     all = loops;
     handOffs = toOthers;
   }
 
-  int index() {
+  public int index() {
     return index;
   }
 
   /// The name of this node.
-  String node() {
+  public String node() {
     return node;
   }
 
-  EventLoop eventLoop() {
+  public EventLoop eventLoop() {
     return eventLoop;
   }
 
   /// Whether the caller is the thread of this loop. What belongs to the loop asserts that.
-  boolean inEventLoop() {
+  public boolean inEventLoop() {
     return eventLoop.inEventLoop();
   }
 
-  Lane lane() {
+  public Lane lane() {
     assert inEventLoop();
     arm();
     return lane;
   }
 
-  Counters counters() {
+  public Counters counters() {
     return counters;
   }
 
   /// Adds a QoS 0 message to the matching streams. Nobody waits for that.
-  void record(Message message) {
+  public void record(Message message) {
     Consumer<Outcome> stored =
         outcome -> {
           if (outcome instanceof Outcome.Refused refused) {
@@ -150,7 +150,7 @@ final class Loop {
   }
 
   /// See [MessageCopier].
-  void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
+  public void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
     Message copy = copier.copy(original, tenancy.get().splitTopic(original.topic()), mayRetain);
     if (copy == null) {
       return;
@@ -168,11 +168,11 @@ final class Loop {
   /// Counts a message that was not delivered.
   ///
   /// @param clientId the client that did not get it; null if it was not for a certain client
-  void dropped(DropReason reason, @Nullable String clientId, Message message, int qos) {
+  public void dropped(DropReason reason, @Nullable String clientId, Message message, int qos) {
     dropped(reason, clientId, message.topic(), message.publisher(), qos, message.payload().length);
   }
 
-  void dropped(
+  public void dropped(
       DropReason reason,
       @Nullable String clientId,
       String topic,
@@ -187,24 +187,24 @@ final class Loop {
     meterDrop.accept(topic, index);
   }
 
-  void onControlCharacters(String clientId, String topic) {
+  public void onControlCharacters(String clientId, String topic) {
     assert inEventLoop();
     controlCharacters = new ControlCharacterUse(clientId, topic, nowMillis);
   }
 
   /// Their latest use; null: there was none.
-  @Nullable ControlCharacterUse controlCharacters() {
+  public @Nullable ControlCharacterUse controlCharacters() {
     return controlCharacters;
   }
 
   /// Why the last drop happened.
-  @Nullable DropReason lastDrop() {
+  public @Nullable DropReason lastDrop() {
     return lastDrop;
   }
 
   /// When a client starts to wait for an acknowledgement. 0 means that this one is not measured:
   /// the loop measures only the first few in each tick, to save time.
-  long ackSinceNanos() {
+  public long ackSinceNanos() {
     if (acksToTime == 0) {
       return 0;
     }
@@ -213,33 +213,33 @@ final class Loop {
   }
 
   /// @param sinceNanos the result of [#ackSinceNanos]
-  void onAck(long sinceNanos) {
+  public void onAck(long sinceNanos) {
     if (sinceNanos != 0) {
       ackTimes.add(System.nanoTime() - sinceNanos);
     }
   }
 
-  TimeCounts ackTimes() {
+  public TimeCounts ackTimes() {
     return ackTimes;
   }
 
-  long nowMillis() {
+  public long nowMillis() {
     return nowMillis;
   }
 
-  void updateTime() {
+  public void updateTime() {
     assert inEventLoop();
     nowMillis = clock.getAsLong();
   }
 
   /// Called every [#TICK_MILLIS].
-  void onTick() {
+  public void onTick() {
     updateTime();
     acksToTime = ACKS_TIMED_OF_TICK;
   }
 
   /// Makes sure that [#turn] runs after the current reads.
-  void arm() {
+  public void arm() {
     assert inEventLoop();
     if (!armed) {
       armed = true;
@@ -249,13 +249,13 @@ final class Loop {
 
   /// Runs a task on this loop after it has read its sockets once more and has finished that turn.
   /// Any thread.
-  void afterTurn(Runnable then) {
+  public void afterTurn(Runnable then) {
     // A scheduled task runs after the next reads, and the turn that they cause is ahead of `then`.
     var unused = eventLoop.schedule(() -> eventLoop.execute(then), 0, TimeUnit.NANOSECONDS);
   }
 
   /// Runs a task on this loop after every loop has read its sockets and has sent on what it had.
-  void afterAllTurns(Runnable then) {
+  public void afterAllTurns(Runnable then) {
     var left = new AtomicInteger(all.size());
     for (Loop each : all) {
       each.afterTurn(
@@ -270,7 +270,7 @@ final class Loop {
   /// Runs a task on this loop after all loops have sent the store everything that they have routed
   /// so far. If a message was routed before a new subscription, it is then already among the
   /// retained messages.
-  void afterAllSubmitted(Runnable then) {
+  public void afterAllSubmitted(Runnable then) {
     if (all.size() == 1) {
       then.run();
       return;
@@ -296,7 +296,7 @@ final class Loop {
     arm();
   }
 
-  void markAcknowledging(Buffered queue) {
+  public void markAcknowledging(Buffered queue) {
     acknowledging.add(queue);
     arm();
   }
@@ -330,17 +330,17 @@ final class Loop {
 
   /// Whether the store or another loop cannot keep up. Then connections should stop reading from
   /// publishers.
-  boolean isOverloaded() {
+  public boolean isOverloaded() {
     return lane.isCongested() || isAhead();
   }
 
   /// Whether another loop cannot keep up with this one.
-  boolean isAhead() {
+  public boolean isAhead() {
     return requireNonNull(handOffs).isAhead();
   }
 
   /// Runs a task when the loop is no longer overloaded.
-  void hold(Runnable resume) {
+  public void hold(Runnable resume) {
     assert inEventLoop();
     held.add(resume);
     if (!waitsForRelief) {
@@ -362,11 +362,11 @@ final class Loop {
             TimeUnit.MILLISECONDS);
   }
 
-  boolean waitsForRelief() {
+  public boolean waitsForRelief() {
     return waitsForRelief;
   }
 
-  void relieve() {
+  public void relieve() {
     assert inEventLoop();
     if (isOverloaded()) {
       return;

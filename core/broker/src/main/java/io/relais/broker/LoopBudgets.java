@@ -7,7 +7,7 @@ import io.relais.broker.access.HeldMemory;
 /// broker's memory.
 ///
 /// Owner: the loop.
-final class LoopBudgets {
+public final class LoopBudgets {
   private static final long STRANGERS_BYTES_MIN = 1 << 20; // where many loops share a small heap
   private static final long UNFINISHED_BYTES_MIN = 4 << 20;
   private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
@@ -23,7 +23,7 @@ final class LoopBudgets {
   private long backlogBytes; // of all messages that wait in backlogs
 
   /// @param memoryBytes of the whole broker
-  LoopBudgets(long memoryBytes, int loops) {
+  public LoopBudgets(long memoryBytes, int loops) {
     this.strangers = held(memoryBytes / 8 / loops, STRANGERS_BYTES_MIN);
     this.unfinished = held(memoryBytes / 8 / loops, UNFINISHED_BYTES_MIN);
     this.longNames = new ByteBudget(Math.max(memoryBytes / 16 / loops, LONG_NAMES_BYTES_MIN));
@@ -38,51 +38,51 @@ final class LoopBudgets {
   }
 
   /// Memory of clients that are not logged in yet.
-  HeldMemory strangers() {
+  public HeldMemory strangers() {
     return strangers;
   }
 
   /// Memory for incomplete packets.
-  HeldMemory unfinished() {
+  public HeldMemory unfinished() {
     return unfinished;
   }
 
-  /// Memory for long filters and topic aliases, see [LongNames].
-  ByteBudget longNames() {
+  /// Memory for long filters and topic aliases, see `LongNames`.
+  public ByteBudget longNames() {
     return longNames;
   }
 
-  /// Memory for the messages that [RetainedOrder] keeps.
-  ByteBudget newerRetained() {
+  /// Memory for the messages that `RetainedOrder` keeps.
+  public ByteBudget newerRetained() {
     return newerRetained;
   }
 
   /// Limits the pages that are read from queues at a time.
-  ReadingTurns readingTurns() {
+  public ReadingTurns readingTurns() {
     return readingTurns;
   }
 
-  boolean hasBacklogRoomFor(long bytes) {
+  public boolean hasBacklogRoomFor(long bytes) {
     return backlogBytes + bytes <= backlogBytesMax;
   }
 
   /// @param bytes negative if messages leave a backlog
-  void chargeBacklog(long bytes) {
+  public void chargeBacklog(long bytes) {
     backlogBytes += bytes;
   }
 
   /// If not, clients get only as many messages in flight as they are seen to acknowledge.
-  boolean hasWindowRoom() {
+  public boolean hasWindowRoom() {
     return windowBytesLeft > 0;
   }
 
-  /// @param bytes negative if a message leaves a [Window]
-  void chargeWindow(int bytes) {
+  /// @param bytes negative if a message leaves a `Window`
+  public void chargeWindow(int bytes) {
     windowBytesLeft -= bytes;
   }
 
-  /// Whether a [Window] may keep an object for its next message.
-  boolean takeSpare(int bytes) {
+  /// Whether a `Window` may keep an object for its next message.
+  public boolean takeSpare(int bytes) {
     if (spareBytesLeft < bytes) {
       return false;
     }
@@ -90,7 +90,7 @@ final class LoopBudgets {
     return true;
   }
 
-  void returnSpare(int bytes) {
+  public void returnSpare(int bytes) {
     spareBytesLeft += bytes;
   }
 }

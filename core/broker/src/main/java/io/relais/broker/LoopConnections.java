@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /// The connections of a loop.
 ///
 /// Owner: the loop.
-final class LoopConnections {
+public final class LoopConnections {
   private final Loop loop;
   private final AtomicInteger ofNode;
   private final Set<Connection> connections = new HashSet<>();
@@ -37,18 +37,18 @@ final class LoopConnections {
   }
 
   /// The number of connections of all loops. Any thread.
-  int countOfNode() {
+  public int countOfNode() {
     return ofNode.get();
   }
 
-  void forEach(Consumer<Connection> action) {
+  public void forEach(Consumer<Connection> action) {
     assert loop.inEventLoop();
     // Copy the list, because the action may close connections.
     List.copyOf(connections).forEach(action);
   }
 
   /// Runs an action for each connection, on the loop. Any thread.
-  void submitForEach(Consumer<Connection> action) {
+  public void submitForEach(Consumer<Connection> action) {
     loop.eventLoop().execute(() -> forEach(action));
   }
 

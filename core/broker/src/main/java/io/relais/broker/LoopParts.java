@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// pass these objects on to their parts. Operators reach them with a task on the loop.
 ///
 /// Owner: none, immutable. The parts belong to the loop.
-record LoopParts(
+public record LoopParts(
     Loop loop,
     BufferPool buffers,
     LoopBudgets budgets,
@@ -30,7 +30,7 @@ record LoopParts(
     implements Session.LoopServices {
 
   /// @param connectionCount counts the connections of all loops
-  static LoopParts of(
+  public static LoopParts of(
       Loop loop,
       NodeSettings node,
       Router router,
@@ -68,7 +68,7 @@ record LoopParts(
   }
 
   /// Called once, before there are connections.
-  void start(List<Distributor> all, Store store) {
+  public void start(List<Distributor> all, Store store) {
     distributor.start(all);
     every(Loop.TICK_MILLIS, this::onTick);
     every(1_000, () -> onSecond(store.silentMillis()));

@@ -15,7 +15,7 @@ public enum MaintenanceReasonCodes {
   public static final ChangedDefault<MaintenanceReasonCodes> DEFAULT =
       new ChangedDefault<>("mqtt.maintenance-reason-codes", Generation.AFTER_1_1, MQTT_5, NEVER);
 
-  boolean areSentTo(ProtocolVersion version) {
+  public boolean areSentTo(ProtocolVersion version) {
     return switch (this) {
       case NEVER -> false;
       case MQTT_5 -> version.isV5();

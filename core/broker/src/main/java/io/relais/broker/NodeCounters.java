@@ -7,8 +7,8 @@ import java.util.List;
 /// The counters of the whole node: the sums of all loops and the applier.
 ///
 /// Owner: any thread.
-record NodeCounters(List<Loop> loops, Counters applier) {
-  long sum(Counter counter) {
+public record NodeCounters(List<Loop> loops, Counters applier) {
+  public long sum(Counter counter) {
     long sum = applier.get(counter);
     for (Loop loop : loops) {
       sum += loop.counters().get(counter);
@@ -17,7 +17,7 @@ record NodeCounters(List<Loop> loops, Counters applier) {
   }
 
   /// The number of dropped messages, for all reasons.
-  long drops() {
+  public long drops() {
     long sum = 0;
     for (Counter counter : Counter.ALL) {
       sum += Counter.isDrop(counter) ? sum(counter) : 0;

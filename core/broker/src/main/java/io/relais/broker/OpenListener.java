@@ -34,17 +34,17 @@ public final class OpenListener {
     return listener;
   }
 
-  AckLevel ackLevel() {
+  public AckLevel ackLevel() {
     return ackLevel;
   }
 
   /// Whether its only client is a bridge of this node, see [Broker#connectBridge].
-  boolean isOfBridge() {
+  public boolean isOfBridge() {
     return ofBridge;
   }
 
   /// Whether new connections come too late.
-  boolean isClosed() {
+  public boolean isClosed() {
     return closed;
   }
 

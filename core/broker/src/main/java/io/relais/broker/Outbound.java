@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Any thread may call [#load()] and [#holdsBack]. Limits: the client's
 /// receive maximum, and those of the types above.
-final class Outbound implements Subscriber {
+public final class Outbound implements Subscriber {
 
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -62,7 +62,7 @@ final class Outbound implements Subscriber {
   private final Map<Integer, Overlap> mergedById; // only for separate copies
 
   /// @param connect the properties of the client's CONNECT
-  Outbound(
+  public Outbound(
       SessionStatus session,
       ConnectionControl connection,
       Properties connect,
@@ -105,7 +105,7 @@ final class Outbound implements Subscriber {
     this.groupMember = new GroupMember(this, connection, distributor, dispatchers, budgets, queue);
   }
 
-  void open(Outcome.Claimed claimed) {
+  public void open(Outcome.Claimed claimed) {
     queue.open(claimed);
     if (separateCopies) {
       connection
@@ -118,7 +118,7 @@ final class Outbound implements Subscriber {
   /// Releases all messages that are waiting.
   ///
   /// @return for each shared group, the messages that other members should get, in order
-  Map<SubscriptionFilter, List<Message>> end() {
+  public Map<SubscriptionFilter, List<Message>> end() {
     queue.end();
     retained.end();
     rights.end();
@@ -138,11 +138,11 @@ final class Outbound implements Subscriber {
   }
 
   /// Entries of the queue below this sequence have been sent before.
-  long sentBelow() {
+  public long sentBelow() {
     return queue.sentBelow();
   }
 
-  boolean wantsSeparateCopies() {
+  public boolean wantsSeparateCopies() {
     return separateCopies;
   }
 
@@ -150,23 +150,23 @@ final class Outbound implements Subscriber {
     return writer;
   }
 
-  ReadRights rights() {
+  public ReadRights rights() {
     return rights;
   }
 
-  RetainedSender retained() {
+  public RetainedSender retained() {
     return retained;
   }
 
-  FlowControl flow() {
+  public FlowControl flow() {
     return flow;
   }
 
-  SubscriberAcks acks() {
+  public SubscriberAcks acks() {
     return acks;
   }
 
-  GroupMember groupMember() {
+  public GroupMember groupMember() {
     return groupMember;
   }
 
@@ -250,7 +250,7 @@ final class Outbound implements Subscriber {
   }
 
   /// The store has added an entry to the session's queue, or passes on a QoS 0 message.
-  void onQueued(long epoch, QueueEntry entry) {
+  public void onQueued(long epoch, QueueEntry entry) {
     assert loop.inEventLoop();
     if (entry.retain()) {
       retained.answerNow();
@@ -286,7 +286,7 @@ final class Outbound implements Subscriber {
   }
 
   /// @param wake runs whenever there may be room again; null: the session has no replays
-  void onReplays(@Nullable Runnable wake) {
+  public void onReplays(@Nullable Runnable wake) {
     wakeReplays = wake;
   }
 
@@ -308,7 +308,7 @@ final class Outbound implements Subscriber {
   }
 
   /// Sends a message that is only for this session, and does not go through its queue.
-  DeliveryOutcome sendOwn(Message message, OwnMatch match) {
+  public DeliveryOutcome sendOwn(Message message, OwnMatch match) {
     Delivery delivery = distributor.delivery();
     delivery.begin(message, loop.nowMillis());
     DeliveryOutcome outcome = offerWith(delivery, match.qos(), false, match.ids());
@@ -355,7 +355,7 @@ final class Outbound implements Subscriber {
   }
 
   /// Sends waiting messages, as long as the window and the socket have room.
-  void drain() {
+  public void drain() {
     assert loop.inEventLoop();
     if (!session.isOpen()) {
       return;
@@ -434,7 +434,7 @@ final class Outbound implements Subscriber {
   }
 
   /// Whether the access rules forbid the client to receive this topic.
-  boolean holdsBack(String topic) {
+  public boolean holdsBack(String topic) {
     return rights.holdsBack(topic);
   }
 
@@ -509,7 +509,7 @@ final class Outbound implements Subscriber {
   }
 
   /// The number of messages that wait in memory. Does not include the queue in the store.
-  int waitingMessages() {
+  public int waitingMessages() {
     return backlog.size();
   }
 

@@ -25,12 +25,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the connection's loop. Limits: the array is sent early if it reaches [#ARRAY_MAX] bytes.
 /// Sessions limit how much is waiting in the channel, see [#isBlocked()].
-final class Outbox implements Loop.Buffered {
+public final class Outbox implements Loop.Buffered {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
-  static final int ARRAY_MAX = 256 * 1024;
+  public static final int ARRAY_MAX = 256 * 1024;
 
   /// The event in the pipeline that announces [#crowdOut].
-  static final Object CROWDED_OUT = new Object();
+  public static final Object CROWDED_OUT = new Object();
 
   private static final int ANSWER_BYTES_MAX = 16 * 1024;
   private static final byte[] NONE = {};
@@ -55,7 +55,7 @@ final class Outbox implements Loop.Buffered {
   private boolean knowsSocket;
   private @Nullable Probe probe; // of a connection that is watched
 
-  Outbox(Loop loop, BufferPool buffers, DirectMemory directMemory, Channel channel) {
+  public Outbox(Loop loop, BufferPool buffers, DirectMemory directMemory, Channel channel) {
     this.loop = loop;
     this.buffers = buffers;
     this.directMemory = directMemory;
@@ -64,7 +64,7 @@ final class Outbox implements Loop.Buffered {
   }
 
   /// @param by sees all packets from now on; null: nobody does
-  void watch(@Nullable Probe by) {
+  public void watch(@Nullable Probe by) {
     probe = by;
   }
 
@@ -76,14 +76,14 @@ final class Outbox implements Loop.Buffered {
   }
 
   /// The array that [#room] has prepared.
-  byte[] array() {
+  public byte[] array() {
     return array;
   }
 
   /// Reserves n bytes for the caller to fill. They are sent at the end of this turn.
   ///
   /// @return their position in [#array()]
-  int room(int n) {
+  public int room(int n) {
     assert loop.inEventLoop();
     if (end + n > array.length) {
       enlarge(n);
@@ -113,7 +113,7 @@ final class Outbox implements Loop.Buffered {
     }
   }
 
-  void write(Packet packet, ProtocolVersion version) {
+  public void write(Packet packet, ProtocolVersion version) {
     int size = PacketEncoder.size(packet, version);
     int at = room(size);
     PacketEncoder.write(packet, version, array, at);
@@ -122,7 +122,7 @@ final class Outbox implements Loop.Buffered {
     loop.counters().add(Counter.BYTES_SENT, size);
   }
 
-  void writeAck(PacketType type, int packetId, int reasonCode, ProtocolVersion version) {
+  public void writeAck(PacketType type, int packetId, int reasonCode, ProtocolVersion version) {
     int at = room(version.isV5() && reasonCode != 0 ? 5 : 4);
     int after = PacketEncoder.writeAck(array, at, type, packetId, reasonCode, version);
     answerBytes += after - at;
@@ -133,7 +133,7 @@ final class Outbox implements Loop.Buffered {
   /// Allocates direct memory.
   ///
   /// @return null if there is not enough. Then the connection ends
-  @Nullable ByteBuf allocate(int bytes) {
+  public @Nullable ByteBuf allocate(int bytes) {
     directMemory.beforeAllocating();
     try {
       return channel.alloc().directBuffer(bytes);
@@ -151,7 +151,7 @@ final class Outbox implements Loop.Buffered {
   }
 
   /// The number of bytes that the client has accepted through the channel.
-  long takenBytes() {
+  public long takenBytes() {
     return passedOnBytes - unsentBytes();
   }
 
@@ -185,7 +185,7 @@ final class Outbox implements Loop.Buffered {
   }
 
   /// Sends a buffer after the collected packets, and takes ownership of it.
-  void append(ByteBuf buffer) {
+  public void append(ByteBuf buffer) {
     assert loop.inEventLoop();
     if (closed) {
       buffer.release();
@@ -203,7 +203,7 @@ final class Outbox implements Loop.Buffered {
   /// Sends the collected packets, and then as many of these bytes as the socket accepts at once.
   ///
   /// @return the number of accepted bytes. The caller must [#append] the rest
-  int sendStraight(byte[] from, int start, int length) {
+  public int sendStraight(byte[] from, int start, int length) {
     if (closed || socket() == null) {
       return 0;
     }
@@ -237,7 +237,7 @@ final class Outbox implements Loop.Buffered {
   }
 
   /// Whether the client reads too slowly.
-  boolean isBlocked() {
+  public boolean isBlocked() {
     if (!channel.isWritable()) {
       return true;
     }
@@ -248,7 +248,7 @@ final class Outbox implements Loop.Buffered {
 
   /// Whether the client must wait, because it does not take the answers to its packets. Messages
   /// that wait for it are no reason: it may still ping and publish.
-  boolean isFullOfAnswers() {
+  public boolean isFullOfAnswers() {
     if (!isBlocked()) {
       answerBytes = 0;
     }
@@ -256,28 +256,28 @@ final class Outbox implements Loop.Buffered {
   }
 
   /// The client has taken most of what was waiting.
-  void onRoom() {
+  public void onRoom() {
     answerBytes = 0;
   }
 
   /// Whether the client's system has accepted all that was sent, as far as we can tell.
-  boolean isAllTaken() {
+  public boolean isAllTaken() {
     return unsentBytes() == 0 && !Sockets.hasUntaken(channel);
   }
 
   /// For how long the client has taken nothing; `Long.MAX_VALUE` if that is unknown, or nothing
   /// waits.
-  long stalledMillis() {
+  public long stalledMillis() {
     return unsentBytes() == 0 ? Long.MAX_VALUE : Sockets.stalledMillis(channel);
   }
 
   /// Sends nothing at the end of a turn until [#resume]. A full array is still sent.
-  void hold() {
+  public void hold() {
     holding = true;
   }
 
   /// Sends the collected packets now.
-  void resume() {
+  public void resume() {
     holding = false;
     flush();
   }
@@ -342,7 +342,7 @@ final class Outbox implements Loop.Buffered {
   }
 
   /// Sends everything and closes our side of the connection. The caller closes the rest.
-  void finish() {
+  public void finish() {
     assert loop.inEventLoop();
     if (end > 0 && !closed) {
       show();
@@ -373,7 +373,7 @@ final class Outbox implements Loop.Buffered {
     close();
   }
 
-  void close() {
+  public void close() {
     assert loop.inEventLoop();
     closed = true;
     release();

@@ -305,7 +305,7 @@ final class PacketReader {
     return handling;
   }
 
-  /// Whether packets are waiting to be handled, here or in a [WriteWait].
+  /// Whether packets are waiting to be handled, here or in a `WriteWait`.
   boolean hasInputLeft() {
     if (unfinished.length() == 0) {
       return life.isOpen() && isPausedFor(PauseReason.WRITE);

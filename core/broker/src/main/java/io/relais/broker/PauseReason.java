@@ -1,7 +1,7 @@
 package io.relais.broker;
 
 /// Why the broker has stopped reading from a connection. There can be several reasons at once.
-enum PauseReason {
+public enum PauseReason {
   /// Waiting for an answer to CONNECT, SUBSCRIBE or UNSUBSCRIBE: from the store, the login check or
   /// the access rules.
   ANSWER,
@@ -11,7 +11,7 @@ enum PauseReason {
   ACKS,
   /// In a cluster: the client's next message would overtake earlier ones.
   ORDER,
-  /// The client's next message waits for the writes of earlier ones, see [WriteWait].
+  /// The client's next message waits for the writes of earlier ones, see `WriteWait`.
   WRITE,
   /// The store or another loop cannot keep up.
   RELIEF,
@@ -21,5 +21,5 @@ enum PauseReason {
   RATE;
 
   /// One bit for each reason, so that a connection needs no set.
-  final int bit = 1 << ordinal();
+  public final int bit = 1 << ordinal();
 }

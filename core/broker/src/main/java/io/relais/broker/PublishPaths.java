@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// ([SingleNodePaths]) and in a cluster ([ClusterPaths]).
 ///
 /// Owner: the publisher's loop.
-interface PublishPaths {
+public interface PublishPaths {
   /// The store has given the session to this connection.
   void open();
 

@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// others cost nothing here.
 ///
 /// Owner: the loop.
-final class PublishTracing {
-  static final String OTHER_POLICY = "a policy beside the rules decides";
+public final class PublishTracing {
+  public static final String OTHER_POLICY = "a policy beside the rules decides";
 
   private final Loop loop;
   private final MessageTraces traces;
   private final Predicate<String> isConnected;
 
   /// @param isConnected whether the client with an ID is connected to any node
-  PublishTracing(Loop loop, MessageTraces traces, Predicate<String> isConnected) {
+  public PublishTracing(Loop loop, MessageTraces traces, Predicate<String> isConnected) {
     this.loop = loop;
     this.traces = traces;
     this.isConnected = isConnected;
@@ -38,7 +38,8 @@ final class PublishTracing {
   /// Starts a trace for a message that the client may publish.
   ///
   /// @return null if this message is not traced
-  @Nullable MessageTrace begin(SessionStatus session, Delivery message, Route route, int packetId) {
+  public @Nullable MessageTrace begin(
+      SessionStatus session, Delivery message, Route route, int packetId) {
     if (!traces.wants(route.watches())) {
       return null;
     }
@@ -117,7 +118,7 @@ final class PublishTracing {
   }
 
   /// Records a message that the client may not publish.
-  void denied(SessionStatus session, Delivery message, Route route, int packetId) {
+  public void denied(SessionStatus session, Delivery message, Route route, int packetId) {
 
     if (traces.wantsRefused(route.watches())) {
       MessageTrace trace = traces.refused(publish(message, packetId), route.watches());
@@ -127,7 +128,7 @@ final class PublishTracing {
   }
 
   /// The reason for the decision.
-  static String why(SessionStatus session, Delivery message) {
+  public static String why(SessionStatus session, Delivery message) {
     Client client = session.client();
     Rules rules = session.rules();
     if (rules == null) {
@@ -143,7 +144,7 @@ final class PublishTracing {
   }
 
   /// Names the rule that decided.
-  static String decided(Rules rules, Rules.Decision decision, Client client) {
+  public static String decided(Rules rules, Rules.Decision decision, Client client) {
     List<Rule> all = rules.rules();
     if (decision.index() < 0) {
       return decision.allowed()
@@ -204,7 +205,7 @@ final class PublishTracing {
 
   /// Records which queues the message goes to. The store has just received it, so this looks at the
   /// current queues.
-  void queues(Route route, @Nullable MessageTrace trace) {
+  public void queues(Route route, @Nullable MessageTrace trace) {
     if (trace != null && route.durableQosMax() >= 0) {
       loop.lane()
           .look(
@@ -254,7 +255,7 @@ final class PublishTracing {
   }
 
   /// Records the answer of the store.
-  static void stored(@Nullable MessageTrace trace, Outcome outcome) {
+  public static void stored(@Nullable MessageTrace trace, Outcome outcome) {
     if (trace == null) {
       return;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. Long topics of
 /// aliases count against the loop's [LongNames], up to [#LONG_ALIASES_BYTES_MAX] for each client.
-final class PublishedTopics {
+public final class PublishedTopics {
   private static final long LONG_ALIASES_BYTES_MAX = 64 * 1024;
 
   private final SessionStatus session;
@@ -31,7 +31,7 @@ final class PublishedTopics {
   private boolean rewritten;
   private @Nullable String refusal;
 
-  PublishedTopics(
+  public PublishedTopics(
       SessionStatus session,
       BrokerSettings settings,
       LiveRewrites rewrites,

@@ -25,14 +25,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// Access rules answer at once, so they are asked for each message. Other policies may take time,
 /// so [#review] asks them for each subscription. A refused subscription stays, and gets nothing
-/// until a [SessionRecheck] allows it.
+/// until a `SessionRecheck` allows it.
 ///
 /// Owner: the session's loop. Any thread may call [#holdsBack].
-final class ReadRights {
+public final class ReadRights {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRights.class);
 
   /// Which subscriptions a review asks about, and why.
-  enum Scope {
+  public enum Scope {
     /// All of them, while the client waits for its session.
     RESUME,
     /// All of them, in the background.
@@ -57,12 +57,12 @@ final class ReadRights {
     this.connection = connection;
   }
 
-  void end() {
+  public void end() {
     review = null;
   }
 
   /// The policies may have changed, so a running review starts again.
-  void onPolicy() {
+  public void onPolicy() {
     askedTopic = null;
     if (review != null) {
       review.isOutdated = true;
@@ -72,13 +72,13 @@ final class ReadRights {
   // ---- messages
 
   /// Sets whether [Policy#mayReceive] is asked for every message.
-  void checkDelivery(boolean checks) {
+  public void checkDelivery(boolean checks) {
     Policy policy = session.policy();
     Client client = session.client();
     readable = checks ? topic -> policy.mayReceive(client, topic) : null;
   }
 
-  boolean holdsBack(String topic) {
+  public boolean holdsBack(String topic) {
     Predicate<String> check = readable;
     try {
       return session.isForeign(topic)
@@ -107,7 +107,7 @@ final class ReadRights {
   ///
   /// @param isInherited whether it was there before this connection
   /// @return LATER: call [#ask] first
-  Verdict ofQueued(String topic, boolean isInherited) {
+  public Verdict ofQueued(String topic, boolean isInherited) {
     if (holdsBack(topic)
         || isInherited && !session.rulesAlone().mayReceive(session.client(), topic)) {
       return hasFailed ? Verdict.FAILED : Verdict.DENY;
@@ -160,27 +160,27 @@ final class ReadRights {
 
   // ---- subscriptions
 
-  boolean refuses(SubscriptionFilter filter) {
+  public boolean refuses(SubscriptionFilter filter) {
     return refused.contains(filter) || session.isForeign(filter.filter());
   }
 
-  boolean hasRefusals() {
+  public boolean hasRefusals() {
     return !refused.isEmpty();
   }
 
   /// Whether the result of a review is in use.
-  boolean isReviewed() {
+  public boolean isReviewed() {
     return allowed != null;
   }
 
   /// The policies have allowed a SUBSCRIBE.
-  void onSubscribed(SubscriptionFilter filter, boolean isNew) {
+  public void onSubscribed(SubscriptionFilter filter, boolean isNew) {
     if (forgetRefusal(filter) || isNew) {
       count(allowed, filter, 1);
     }
   }
 
-  void onUnsubscribed(SubscriptionFilter filter) {
+  public void onUnsubscribed(SubscriptionFilter filter) {
     if (!forgetRefusal(filter)) {
       count(allowed, filter, -1);
     }
@@ -206,7 +206,7 @@ final class ReadRights {
   /// with [Scope#REFUSED]. Only one review may run at a time.
   ///
   /// @param done gets true when the answers apply, and false after a failure or the session's end
-  void review(
+  public void review(
       Supplier<List<StoredSubscription>> subscriptions, Scope scope, Consumer<Boolean> done) {
     assert review == null;
     if (session.hasOtherPolicies() || isReviewed()) {

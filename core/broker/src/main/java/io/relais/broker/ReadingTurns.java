@@ -9,7 +9,7 @@ import java.util.function.IntSupplier;
 ///
 /// Owner: the loop. Limits: at most about [#ENTRIES_MAX] entries are requested at a time. Each page
 /// counts as at least [#PAGE_MIN] entries, because a single message can be large.
-final class ReadingTurns {
+public final class ReadingTurns {
   static final int ENTRIES_MAX = 2048;
   static final int PAGE_MIN = 16;
 
@@ -20,7 +20,7 @@ final class ReadingTurns {
   ///
   /// @param read requests a page and returns the number of entries requested; 0: it did not request
   ///   any
-  void await(IntSupplier read) {
+  public void await(IntSupplier read) {
     waiting.add(read);
     next();
   }
@@ -28,7 +28,7 @@ final class ReadingTurns {
   /// Called when a page has arrived.
   ///
   /// @param entries the number of entries that were requested
-  void end(int entries) {
+  public void end(int entries) {
     requested -= Math.max(PAGE_MIN, entries);
     next();
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: each loop has its own batch, and the link writes what the node has said. Limits: if the
 /// node does not keep up, messages for it are dropped.
-final class RemoteNode implements RemoteSubscriber {
+public final class RemoteNode implements RemoteSubscriber {
   private static final int BATCH_BYTES = 256 * 1024;
   private static final int KEPT_BYTES = 1 << 20;
 
@@ -43,7 +43,7 @@ final class RemoteNode implements RemoteSubscriber {
   private final Bus bus;
   private final Batch[] batches;
 
-  RemoteNode(String name, Bus bus, int loops) {
+  public RemoteNode(String name, Bus bus, int loops) {
     this.name = name;
     this.bus = bus;
     this.batches = new Batch[loops];

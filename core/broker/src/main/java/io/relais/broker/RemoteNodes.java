@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
 /// *any thread*.
-final class RemoteNodes implements Bus.Receiver {
+public final class RemoteNodes implements Bus.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteNodes.class);
 
   private static final int FILTERS_BYTES = 64 * 1024;
@@ -39,7 +39,7 @@ final class RemoteNodes implements Bus.Receiver {
   private static final long FILTERS_KEPT_SECONDS = 10;
 
   /// Learns about the members of shared groups on other nodes, from any thread.
-  interface GroupObserver {
+  public interface GroupObserver {
     void onMembers(SubscriptionFilter group);
 
     /// This node now knows all members on another node.
@@ -67,7 +67,7 @@ final class RemoteNodes implements Bus.Receiver {
   /// The nodes whose subscriptions this one knows.
   private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-  RemoteNodes(
+  public RemoteNodes(
       Store store,
       SubscriptionTree tree,
       GroupObserver groupObserver,
@@ -91,11 +91,11 @@ final class RemoteNodes implements Bus.Receiver {
         distributors.stream().map(one -> new TurnRequests(one.loop(), barrier)).toList();
   }
 
-  Crossings crossings(Loop loop) {
+  public Crossings crossings(Loop loop) {
     return crossings.get(loop.index());
   }
 
-  void start() {
+  public void start() {
     if (shared) {
       var unused =
           timer.scheduleWithFixedDelay(this::tick, 0, Barrier.TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -103,7 +103,7 @@ final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  void close() {
+  public void close() {
     timer.shutdownNow();
   }
 
@@ -269,38 +269,38 @@ final class RemoteNodes implements Bus.Receiver {
   }
 
   /// Whether this node and another one know the subscriptions of each other. Any thread.
-  boolean isLinked(String node) {
+  public boolean isLinked(String node) {
     return known.contains(node);
   }
 
   /// Whether it is certain that no member of a shared group is connected to another node. Any
   /// thread.
-  boolean isWithoutMembers(SubscriptionFilter group) {
+  public boolean isWithoutMembers(SubscriptionFilter group) {
     return known.containsAll(bus.nodes()) && tree.elsewhere(group).isEmpty();
   }
 
   // ---- the barrier: any thread, or the loop that is given. A single node runs each task at once.
 
-  boolean isCluster() {
+  public boolean isCluster() {
     return shared;
   }
 
   /// Whether a route contains every subscriber in the cluster.
-  boolean isComplete(Route route, Router router) {
+  public boolean isComplete(Route route, Router router) {
     // In this order: the route may be older than what the barrier has learned.
     return barrier.knowsAllSubscribers() && router.isValid(route);
   }
 
   /// Whether another node may have acknowledged something that this one does not know, even
   /// [#afterCatchingUp]. That gives up on nodes that do not answer.
-  boolean mayBeBehind() {
+  public boolean mayBeBehind() {
     return shared && !barrier.knowsAllSubscribers();
   }
 
   /// Runs a task on the loop when messages from all nodes reach the subscribers of this one.
   ///
   /// @param durable whether a subscription has changed in the state
-  void afterAllKnow(boolean durable, Loop loop, Runnable then) {
+  public void afterAllKnow(boolean durable, Loop loop, Runnable then) {
     if (shared) {
       requests.get(loop.index()).announce(durable, then);
     } else {
@@ -310,7 +310,7 @@ final class RemoteNodes implements Bus.Receiver {
 
   /// Runs a task on the loop when what was published on other nodes has been stored and delivered
   /// here.
-  void afterCatchingUp(Loop loop, Runnable then) {
+  public void afterCatchingUp(Loop loop, Runnable then) {
     if (shared) {
       requests.get(loop.index()).catchUp(then);
     } else {
@@ -319,7 +319,7 @@ final class RemoteNodes implements Bus.Receiver {
   }
 
   /// Runs a task on the loop when the client has no session on another node any more.
-  void afterRelease(String clientId, Loop loop, Runnable then) {
+  public void afterRelease(String clientId, Loop loop, Runnable then) {
     if (shared) {
       requests.get(loop.index()).takeOver(clientId, then);
     } else {
@@ -328,24 +328,24 @@ final class RemoteNodes implements Bus.Receiver {
   }
 
   /// See [Barrier#delayingNodes].
-  Set<String> delayingNodes() {
+  public Set<String> delayingNodes() {
     return barrier.delayingNodes();
   }
 
   /// See [Barrier#applied].
-  long applied() {
+  public long applied() {
     return barrier.applied();
   }
 
   /// See [Barrier#onApplied].
-  void onApplied(long position) {
+  public void onApplied(long position) {
     barrier.onApplied(position);
   }
 
   // ---- messages of QoS 1 and 2 for members of shared groups, any thread
 
   /// A node was chosen for a message. Only another node can die without this one.
-  void entrust(String node, Entrusted.Entry one) {
+  public void entrust(String node, Entrusted.Entry one) {
     if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
       return;
     }
@@ -357,7 +357,7 @@ final class RemoteNodes implements Bus.Receiver {
 
   /// Tells the other nodes that this one has all messages for which they have chosen it, up to this
   /// position.
-  void tellReached(long position) {
+  public void tellReached(long position) {
     for (String node : nodes.keySet()) {
       bus.send(node, Frame.REACHED.begin().u8(position).copy(), false);
     }

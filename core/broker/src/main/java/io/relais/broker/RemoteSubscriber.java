@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// Another node of the cluster, as the destination of routed messages.
 ///
 /// Owner: any loop. Each loop has its own batch of messages.
-interface RemoteSubscriber {
+public interface RemoteSubscriber {
   String name();
 
   /// Adds the loop's current message to its batch.

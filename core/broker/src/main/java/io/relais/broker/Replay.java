@@ -26,7 +26,7 @@ import java.util.List;
 ///
 /// Owner: the session's loop. Limits: a step looks at [#STEP_ENTRIES] messages and takes about one
 /// page. It keeps no messages between steps.
-final class Replay {
+public final class Replay {
   private static final int STEP_ENTRIES = 256;
 
   /// A position is stored at least this often, even if no message matches.
@@ -54,7 +54,7 @@ final class Replay {
   private long low;
   private long high = Long.MAX_VALUE;
 
-  Replay(Outbound outbound, Replays replays, Streams streams, Subscription subscriber) {
+  public Replay(Outbound outbound, Replays replays, Streams streams, Subscription subscriber) {
     this.streams = streams;
     this.subscriber = subscriber;
     this.replays = replays;
@@ -65,11 +65,11 @@ final class Replay {
   }
 
   /// If a client subscribes again, only the options change.
-  void renew(Subscription again) {
+  public void renew(Subscription again) {
     subscriber = again;
   }
 
-  void continueAt(ReplayPosition stored) {
+  public void continueAt(ReplayPosition stored) {
     position = stored;
     storedOffset = stored.offset();
   }
@@ -82,7 +82,7 @@ final class Replay {
   ///
   /// @param placed runs when the position is safe
   /// @return false if there is nothing to do. Then `placed` does not run
-  boolean place(Runnable placed) {
+  public boolean place(Runnable placed) {
     StreamState stream = position.equals(NOWHERE) ? ReplayStart.stream(streams, filter) : null;
     ReplayPosition start =
         stream == null ? null : ReplayStart.position(stream, filter, System.currentTimeMillis());

@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Finds where `$replay/<from>/<filter>` begins.
-final class ReplayStart {
+public final class ReplayStart {
   private static final Pattern OFFSET = Pattern.compile("[0-9]{1,18}");
   private static final Pattern AGE = Pattern.compile("([0-9]{1,9})([smhd])");
 
   private ReplayStart() {}
 
   /// The narrowest stream that has all topics of a filter. Among equals, it is the first by name.
-  static @Nullable StreamState stream(Streams streams, SubscriptionFilter replay) {
+  public static @Nullable StreamState stream(Streams streams, SubscriptionFilter replay) {
     return streams.all().stream()
         .filter(one -> !one.wanted().isEmpty() && Topics.covers(one.filter(), replay.filter()))
         .sorted(Comparator.comparing(StreamState::name))
@@ -37,7 +37,7 @@ final class ReplayStart {
 
   /// @param nowMillis by the system clock
   /// @return null if `<from>` is not an offset, an age or a time
-  static @Nullable ReplayPosition position(
+  public static @Nullable ReplayPosition position(
       StreamState stream, SubscriptionFilter replay, long nowMillis) {
     String from = requireNonNull(replay.group());
     if (OFFSET.matcher(from).matches()) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time;
 /// [#PAGES_MAX] pages with [#BYTES_MAX], and as many bytes on their way into queues; [#STEPS_MAX]
 /// steps before the loop does something else.
-final class Replays {
+public final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
   static final int PAGE_BYTES = 128 << 10;
   private static final int PAGES_MAX = 64;
@@ -41,16 +41,16 @@ final class Replays {
   private boolean reading;
   private boolean scheduled;
 
-  Replays(Loop loop) {
+  public Replays(Loop loop) {
     this.loop = loop;
   }
 
-  void add(Replay replay) {
+  public void add(Replay replay) {
     all.add(replay);
     isUsed = true;
   }
 
-  void remove(Replay replay) {
+  public void remove(Replay replay) {
     all.remove(replay);
     ready.remove(replay);
     if (all.isEmpty()) {
@@ -61,12 +61,12 @@ final class Replays {
   }
 
   /// The ID of the stream of each replay.
-  List<Long> streams() {
+  public List<Long> streams() {
     return all.stream().map(Replay::stream).toList();
   }
 
   /// Any thread.
-  void onStreamsChanged() {
+  public void onStreamsChanged() {
     if (isUsed && changed.compareAndSet(false, true)) {
       loop.eventLoop()
           .execute(
@@ -77,14 +77,14 @@ final class Replays {
     }
   }
 
-  void onTick() {
+  public void onTick() {
     if (isUsed) {
       all.forEach(Replay::onTick);
     }
   }
 
   /// Gives a replay a turn after those that are waiting.
-  void wake(Replay replay) {
+  public void wake(Replay replay) {
     if (all.contains(replay) && replay.canStep()) {
       ready.add(replay);
       schedule();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
 /// for each waiting subscription.
-final class RetainedSender {
+public final class RetainedSender {
   /// A subscription whose retained messages have not all been sent.
   ///
   /// @param after the topic of the last message; null: none was sent
@@ -77,7 +77,7 @@ final class RetainedSender {
   ///
   /// @param answer sends the SUBACK. It runs before the first page is sent, but only when no later
   ///   message can enter that page, and so arrive twice
-  void begin(
+  public void begin(
       List<StoredSubscription> subscriptions,
       Predicate<SubscriptionFilter> isSubscribed,
       Runnable answer) {
@@ -101,7 +101,7 @@ final class RetainedSender {
   }
 
   /// Continues with subscriptions that an earlier connection did not finish.
-  void goOn(Outcome.Claimed claimed, Predicate<SubscriptionFilter> isSubscribed) {
+  public void goOn(Outcome.Claimed claimed, Predicate<SubscriptionFilter> isSubscribed) {
     for (StoredSubscription subscription : claimed.subscriptions()) {
       String after = claimed.owed().get(subscription.filter());
       if (after != null && subscription.filter().getsRetained()) {
@@ -118,7 +118,7 @@ final class RetainedSender {
     }
   }
 
-  void stop(SubscriptionFilter filter) {
+  public void stop(SubscriptionFilter filter) {
     scans.removeIf(scan -> scan.subscription.filter().equals(filter));
   }
 
@@ -178,7 +178,7 @@ final class RetainedSender {
   }
 
   /// Sends one retained message or `$SYS` value.
-  void send(Message message, StoredSubscription subscription) {
+  public void send(Message message, StoredSubscription subscription) {
     if (subscription.noLocal() && session.clientId().equals(message.publisher())) {
       return;
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param refusal why clients may not publish to this topic; null: they may
 /// @param ackLevel the level of the rule for this topic; null: that of the listener
 /// @param isPortable whether the topic has no control characters
-record Route(
+public record Route(
     String topic,
     byte[] topicBytes,
     long version,
@@ -54,9 +54,9 @@ record Route(
     boolean isPortable) {
 
   /// The answer to a client that publishes to such a topic.
-  record Refusal(ReasonCode reason, String why) {}
+  public record Refusal(ReasonCode reason, String why) {}
 
-  boolean hasTopic(byte[] array, int start, int end) {
+  public boolean hasTopic(byte[] array, int start, int end) {
     return Arrays.equals(topicBytes, 0, topicBytes.length, array, start, end);
   }
 
@@ -68,34 +68,34 @@ record Route(
   }
 
   /// Whether it includes connected persistent sessions, apart from shared groups.
-  boolean hasPersistents() {
+  public boolean hasPersistents() {
     return byLoop != transientByLoop;
   }
 
   /// Whether the store keeps a message of this QoS, even if it is not retained, before it is
   /// acknowledged.
-  boolean isDurable(int qos) {
+  public boolean isDurable(int qos) {
     return qos > 0 && (durableQosMax > 0 || recorded);
   }
 
   /// The time of a message in streams; 0: there are none. Only messages for a stream need the
   /// clock.
-  long arrivalMillis() {
+  public long arrivalMillis() {
     return recorded ? System.currentTimeMillis() : 0;
   }
 
   /// Whether clients of other nodes subscribe to the topic.
-  boolean hasOtherNodes() {
+  public boolean hasOtherNodes() {
     return nodes.length > 0 || remoteGroups.length > 0;
   }
 
   /// Whether all subscribers are transient sessions outside of shared groups.
-  boolean isPlain() {
+  public boolean isPlain() {
     return durableQosMax < 0 && groups.length == 0 && remoteGroups.length == 0;
   }
 
   /// The names of the other nodes with subscribers.
-  Set<String> otherNodes() {
+  public Set<String> otherNodes() {
     Set<String> names = new TreeSet<>();
     for (RemoteSubscriber node : nodes) {
       names.add(node.name());
@@ -106,12 +106,12 @@ record Route(
     return names;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return groups.length == 0 && !hasOtherNodes() && durableQosMax < 0 && !recorded && !hasLists();
   }
 
   /// Whether anybody would get a QoS 0 message.
-  boolean hasListeners() {
+  public boolean hasListeners() {
     return groups.length > 0 || taps.length > 0 || hasOtherNodes() || hasLists();
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the loop. Limits: [#SLOTS] topics of up to [#TOPIC_BYTES_MAX] bytes. A new one replaces
 /// another in the same slot.
-final class RouteCache {
+public final class RouteCache {
   private static final int SLOTS = 1 << 13;
   private static final int TOPIC_BYTES_MAX = 1024; // longer ones are not remembered
 
@@ -25,7 +25,7 @@ final class RouteCache {
   }
 
   /// @return a valid route, or null if the topic is not in the cache
-  @Nullable Route find(byte[] array, int start, int end) {
+  public @Nullable Route find(byte[] array, int start, int end) {
     int hash = hash(array, start, end);
     int slot = slot(hash);
     Route route = hashes[slot] == hash ? slots[slot] : null;
@@ -40,7 +40,7 @@ final class RouteCache {
   }
 
   /// @param bytes the topic in UTF-8. The cache keeps the array
-  Route of(String topic, byte[] bytes) {
+  public Route of(String topic, byte[] bytes) {
     Route known = find(bytes, 0, bytes.length);
     if (known != null) {
       return known;
@@ -59,7 +59,7 @@ final class RouteCache {
   }
 
   /// Whether a route is still up to date.
-  boolean isValid(Route route) {
+  public boolean isValid(Route route) {
     return router.isValid(route);
   }
 

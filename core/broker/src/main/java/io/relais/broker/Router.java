@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds the subscribers of a topic. It reads both subscription trees without a lock.
 ///
 /// Owner: none, immutable. Any loop.
-final class Router {
+public final class Router {
   private static final List<MessageCopier> COPIERS =
       ServiceLoader.load(MessageCopier.class, Router.class.getClassLoader()).stream()
           .map(ServiceLoader.Provider::get)
@@ -40,7 +40,7 @@ final class Router {
   private final int loops;
   private final List<AckRule> ackRules;
 
-  Router(
+  public Router(
       SubscriptionTree connected, DurableSubscriptions durable, int loops, List<AckRule> ackRules) {
     this.connected = connected;
     this.durable = durable;
@@ -48,7 +48,7 @@ final class Router {
     this.ackRules = ackRules;
   }
 
-  boolean isValid(Route route) {
+  public boolean isValid(Route route) {
     return route.version() == connected.version() && route.durableVersion() == durable.version();
   }
 
@@ -58,16 +58,16 @@ final class Router {
   }
 
   /// Whether a shared group has a queue for QoS 1 and 2.
-  boolean hasQueue(SubscriptionFilter shared) {
+  public boolean hasQueue(SubscriptionFilter shared) {
     return durable.hasQueue(shared);
   }
 
-  Route route(String topic, byte[] topicBytes) {
+  public Route route(String topic, byte[] topicBytes) {
     return route(topic, topicBytes, ackLevel(topic), Topics.isPortable(topic));
   }
 
   /// Creates a new route for the same topic.
-  Route renewed(Route stale) {
+  public Route renewed(Route stale) {
     return route(stale.topic(), stale.topicBytes(), stale.ackLevel(), stale.isPortable());
   }
 

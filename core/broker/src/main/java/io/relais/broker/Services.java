@@ -7,10 +7,10 @@ import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 
 /// Everything that the connections of a broker share. Only the classes that build others know it:
-/// [Connection], [Session] and [Administration]. They give each part what it uses.
+/// `Connection`, [Session] and `Administration`. They give each part what it uses.
 ///
 /// Owner: none, immutable.
-record Services(
+public record Services(
     BrokerSettings settings,
     LiveRules rules,
     Store store,
@@ -28,12 +28,12 @@ record Services(
     Watches watches) {
 
   /// A copy with other settings, for new connections.
-  Services with(BrokerSettings other) {
+  public Services with(BrokerSettings other) {
     return with(other, rules);
   }
 
   /// For the bridges of this node.
-  Services withoutRules() {
+  public Services withoutRules() {
     return with(settings, new LiveRules(Policy.OPEN));
   }
 
@@ -56,7 +56,7 @@ record Services(
         watches);
   }
 
-  FilterCheck newFilterCheck() {
+  public FilterCheck newFilterCheck() {
     return new FilterCheck(settings, rules.rewrites(), store, configuredQueues);
   }
 }

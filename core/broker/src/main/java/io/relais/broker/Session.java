@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// If a client is not connected, it has no such object. Its session is only in the store.
 ///
 /// Owner: the loop of its connection. Any thread may read the final fields and the user name.
-final class Session {
+public final class Session {
   /// What the sessions of one loop share.
-  interface LoopServices {
+  public interface LoopServices {
     Distributor distributor();
 
     LoopBudgets budgets();
@@ -65,7 +65,7 @@ final class Session {
   private final SessionRecheck.Queues rechecks;
   private @Nullable SessionRecheck recheck; // created when it is first needed
 
-  Session(
+  public Session(
       Services services,
       LoopServices parts,
       SessionConnection connection,
@@ -141,45 +141,45 @@ final class Session {
     return status;
   }
 
-  String clientId() {
+  public String clientId() {
     return status.clientId();
   }
 
-  Loop loop() {
+  public Loop loop() {
     return status.loop();
   }
 
-  SessionConnection connection() {
+  public SessionConnection connection() {
     return connection;
   }
 
-  Inbound inbound() {
+  public Inbound inbound() {
     return inbound;
   }
 
-  Outbound outbound() {
+  public Outbound outbound() {
     return outbound;
   }
 
-  SessionSubscriptions subscriptions() {
+  public SessionSubscriptions subscriptions() {
     return subscriptions;
   }
 
-  Client client() {
+  public Client client() {
     return status.client();
   }
 
   /// The user name after the login. Any thread.
-  @Nullable String username() {
+  public @Nullable String username() {
     return status.username();
   }
 
   /// The address of the client. Any thread.
-  SocketAddress address() {
+  public SocketAddress address() {
     return address;
   }
 
-  boolean isPersistent() {
+  public boolean isPersistent() {
     return status.isPersistent();
   }
 
@@ -189,27 +189,27 @@ final class Session {
     return bridge;
   }
 
-  long expirySeconds() {
+  public long expirySeconds() {
     return expirySeconds;
   }
 
   /// Identifies the claim in the store; 0: the store has nothing of this session.
-  long epoch() {
+  public long epoch() {
     return status.epoch();
   }
 
-  boolean isOpen() {
+  public boolean isOpen() {
     return status.isOpen();
   }
 
-  void onReauthenticated(Client as) {
+  public void onReauthenticated(Client as) {
     status.onReauthenticated(as);
     onPolicy();
     requestRecheck(true);
   }
 
   /// The access rules may have changed. Other policies are asked by [#requestRecheck].
-  void onPolicy() {
+  public void onPolicy() {
     assert loop().inEventLoop();
     status.onPolicy();
     inbound.onPolicy();
@@ -221,7 +221,7 @@ final class Session {
   /// The policies other than the access rules may have changed. Call [#onPolicy] first.
   ///
   /// @param isUrgent whether the change concerns this user, and not all clients
-  void requestRecheck(boolean isUrgent) {
+  public void requestRecheck(boolean isUrgent) {
     if (status.hasOtherPolicies() || recheck != null || outbound.rights().isReviewed()) {
       recheck().request(isUrgent);
     }
@@ -242,7 +242,7 @@ final class Session {
   }
 
   /// The details that operators can see.
-  ClientState state() {
+  public ClientState state() {
     assert loop().inEventLoop();
     Traffic traffic = inbound.traffic();
     return new ClientState(
@@ -264,7 +264,7 @@ final class Session {
   }
 
   /// Its connection, for the list of devices.
-  DeviceFacts.Visit visit(long endMillis, @Nullable String reason) {
+  public DeviceFacts.Visit visit(long endMillis, @Nullable String reason) {
     assert loop().inEventLoop();
     String name = status.client().username();
     Traffic traffic = inbound.traffic();
@@ -280,7 +280,7 @@ final class Session {
   }
 
   /// Remembers why the client left, unless its ID will never be used again.
-  void onLeft(DeviceMemory devices, long nowMillis, String reason) {
+  public void onLeft(DeviceMemory devices, long nowMillis, String reason) {
     if (unnamed && !status.isPersistent()) {
       devices.onUnnamedLeft(status.client());
     } else {
@@ -291,7 +291,7 @@ final class Session {
   // ---- start and end
 
   /// See [ReadRights#review]. It comes before [#open].
-  void review(Outcome.Claimed claimed, Runnable then) {
+  public void review(Outcome.Claimed claimed, Runnable then) {
     status.onClaimed(claimed.epoch()); // so that a takeover is noticed meanwhile
     outbound
         .rights()
@@ -306,7 +306,7 @@ final class Session {
   }
 
   /// Continues a session that the store has.
-  void open(Outcome.Claimed claimed) {
+  public void open(Outcome.Claimed claimed) {
     assert loop().inEventLoop();
     status.onClaimed(claimed.epoch());
     inbound.open(claimed);
@@ -320,7 +320,7 @@ final class Session {
   }
 
   /// Starts a session that the store does not need to know.
-  void open() {
+  public void open() {
     assert loop().inEventLoop();
     status.open();
   }
@@ -329,7 +329,7 @@ final class Session {
   ///
   /// @param newExpirySeconds the new expiry; -1: unchanged
   /// @param ended runs after the store has released the session too
-  void end(Command.Parting parting, long newExpirySeconds, Runnable ended) {
+  public void end(Command.Parting parting, long newExpirySeconds, Runnable ended) {
     assert loop().inEventLoop();
     boolean claimed = status.isOpen() && status.epoch() != 0;
     boolean withoutWill =

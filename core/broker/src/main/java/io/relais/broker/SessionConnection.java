@@ -6,7 +6,7 @@ import io.relais.protocol.ReasonCode;
 /// A connection, as seen by its [Session] and by code that finds the session by its client ID.
 ///
 /// Owner: the connection's loop.
-interface SessionConnection extends ConnectionControl {
+public interface SessionConnection extends ConnectionControl {
   /// The times that operators see.
   interface Activity {
     long openedMillis();

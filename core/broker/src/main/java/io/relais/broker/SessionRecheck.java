@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// that a permission has returned.
 ///
 /// Owner: the session's loop.
-final class SessionRecheck implements RecheckQueue.Recheck {
+public final class SessionRecheck implements RecheckQueue.Recheck {
   static final long RETRY_MILLIS = 5_000;
 
   /// The queues of a loop. They are separate so that nothing waits for the recheck of all clients,
   /// which can take long.
-  record Queues(RecheckQueue bulk, RecheckQueue urgent, RecheckQueue retries) {
-    Queues(int loops, LongSupplier millis) {
+  public record Queues(RecheckQueue bulk, RecheckQueue urgent, RecheckQueue retries) {
+    public Queues(int loops, LongSupplier millis) {
       this(
           new RecheckQueue(loops, millis),
           new RecheckQueue(loops, millis),

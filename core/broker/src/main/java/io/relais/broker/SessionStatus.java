@@ -7,11 +7,11 @@ import io.relais.broker.access.Rules;
 import io.relais.broker.tenant.Tenant;
 import org.jspecify.annotations.Nullable;
 
-/// What all parts of a [Session] must know about it: whose it is, what the client may do, and
+/// What all parts of a `Session` must know about it: whose it is, what the client may do, and
 /// whether it is open. Only the session changes it.
 ///
 /// Owner: the session's loop. Any thread may read the final fields and the user name.
-final class SessionStatus {
+public final class SessionStatus {
   private final Loop loop;
   private final String clientId;
   private final @Nullable Tenant tenant;
@@ -25,7 +25,7 @@ final class SessionStatus {
   private long epoch;
   private boolean open;
 
-  SessionStatus(
+  public SessionStatus(
       Loop loop,
       Client client,
       @Nullable Tenant tenant,
@@ -42,95 +42,95 @@ final class SessionStatus {
     this.policy = parts.both();
   }
 
-  Loop loop() {
+  public Loop loop() {
     return loop;
   }
 
-  String clientId() {
+  public String clientId() {
     return clientId;
   }
 
-  @Nullable Tenant tenant() {
+  public @Nullable Tenant tenant() {
     return tenant;
   }
 
   /// Whether a topic or filter lies outside the mount point of the client.
-  boolean isForeign(String topic) {
+  public boolean isForeign(String topic) {
     return tenant != null && !tenant.settings().mount().contains(topic);
   }
 
-  boolean isPersistent() {
+  public boolean isPersistent() {
     return persistent;
   }
 
-  Client client() {
+  public Client client() {
     return client;
   }
 
   /// The user name after the login. Any thread.
-  @Nullable String username() {
+  public @Nullable String username() {
     return username;
   }
 
   /// The access rules for this client.
-  Policy policy() {
+  public Policy policy() {
     return policy;
   }
 
   /// The part of [#policy] that always answers at once.
-  Policy rulesAlone() {
+  public Policy rulesAlone() {
     return parts.rules();
   }
 
   /// The rest of it.
-  Policy otherPolicies() {
+  public Policy otherPolicies() {
     return parts.others();
   }
 
   /// Increases when the access rules or the client's name change. Earlier answers of the policy are
   /// then out of date.
-  int policyVersion() {
+  public int policyVersion() {
     return policyVersion;
   }
 
   /// The rules for this client; null if the decisions do not come from rules.
-  @Nullable Rules rules() {
+  public @Nullable Rules rules() {
     return livePolicy.rules(client);
   }
 
   /// Whether a policy besides the rules can refuse something.
-  boolean hasOtherPolicies() {
+  public boolean hasOtherPolicies() {
     return !parts.others().isOpen();
   }
 
   /// Identifies the claim in the store; 0: the store has nothing of this session.
-  long epoch() {
+  public long epoch() {
     return epoch;
   }
 
-  boolean isOpen() {
+  public boolean isOpen() {
     return open;
   }
 
-  void onClaimed(long claimedEpoch) {
+  public void onClaimed(long claimedEpoch) {
     epoch = claimedEpoch;
   }
 
-  void open() {
+  public void open() {
     open = true;
   }
 
-  void end() {
+  public void end() {
     open = false;
   }
 
-  void onReauthenticated(Client as) {
+  public void onReauthenticated(Client as) {
     client = as;
     username = as.username();
   }
 
   /// The access rules may have changed.
-  void onPolicy() {
+  public void onPolicy() {
     parts = livePolicy.partsFor(client);
     policy = parts.both();
     policyVersion++;

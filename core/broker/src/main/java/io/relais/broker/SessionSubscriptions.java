@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Limits: the number in [BrokerSettings]. Long filters of a transient
 /// session can have [#LONG_FILTERS_BYTES_MAX] in total.
-final class SessionSubscriptions {
+public final class SessionSubscriptions {
   private static final long LONG_FILTERS_BYTES_MAX = 4 << 20;
 
   private final Outbound outbound;
@@ -76,7 +76,7 @@ final class SessionSubscriptions {
     this.longFilters = new LongNames(longNames, LONG_FILTERS_BYTES_MAX);
   }
 
-  int count() {
+  public int count() {
     return byFilter.size();
   }
 
@@ -85,7 +85,7 @@ final class SessionSubscriptions {
   }
 
   /// In the order in which they were made.
-  List<StoredSubscription> all() {
+  public List<StoredSubscription> all() {
     assert loop.inEventLoop();
     return byFilter.values().stream().map(one -> one.stored).toList();
   }
@@ -519,7 +519,7 @@ final class SessionSubscriptions {
   /// packet for that.
   ///
   /// @param done gets whether it existed, or null if the session has ended, on this loop
-  void withdraw(SubscriptionFilter filter, Consumer<@Nullable Boolean> done) {
+  public void withdraw(SubscriptionFilter filter, Consumer<@Nullable Boolean> done) {
     assert loop.inEventLoop();
     if (!session.isPersistent()) {
       remove(List.of(filter), existed -> done.accept(existed.getFirst()));

@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The connected members of a shared subscription. Each message goes to one of them. The loop of
-/// the publisher chooses it, or the [Dispatcher] if the group has a queue.
+/// the publisher chooses it, or the `Dispatcher` if the group has a queue.
 ///
 /// Owner: the lock of [SubscriptionTree], for changes. Any loop may choose a member. The first one
 /// to do so after a change copies the members.
-final class SharedGroup {
+public final class SharedGroup {
   private static final Subscription[] NONE = {};
 
-  final SubscriptionFilter filter;
+  public final SubscriptionFilter filter;
   private final SharedPolicy policy;
   private final AtomicInteger turn = new AtomicInteger();
   private final List<Subscription> joined = new ArrayList<>(); // guarded by this
@@ -31,7 +31,7 @@ final class SharedGroup {
   }
 
   /// The number of members with transient sessions.
-  int transientMembers() {
+  public int transientMembers() {
     int count = 0;
     for (Subscription member : members()) {
       count += member.session().isPersistent() ? 0 : 1;
@@ -40,7 +40,7 @@ final class SharedGroup {
   }
 
   /// Do not change the array.
-  Subscription[] members() {
+  public Subscription[] members() {
     Subscription[] now = members;
     return now == null ? copyMembers() : now;
   }
@@ -51,7 +51,7 @@ final class SharedGroup {
     return now;
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
@@ -84,7 +84,7 @@ final class SharedGroup {
   }
 
   /// Whether the message determines the member, so that related messages stay in order.
-  boolean choosesByMessage() {
+  public boolean choosesByMessage() {
     return policy == SharedPolicy.HASH_CLIENT || policy == SharedPolicy.HASH_TOPIC;
   }
 
@@ -99,7 +99,7 @@ final class SharedGroup {
   ///
   /// @param now some or all of the members
   /// @return null if there is none
-  @Nullable Subscription choose(
+  public @Nullable Subscription choose(
       Subscription[] now,
       @Nullable String publisher,
       String topic,
@@ -161,7 +161,7 @@ final class SharedGroup {
   ///
   /// @param turn decides, unless messages that belong together go to the same member
   /// @param count the number of members
-  static int choose(
+  public static int choose(
       SharedPolicy policy, @Nullable String publisher, String topic, long turn, int count) {
     return switch (policy) {
       case HASH_CLIENT -> spread(publisher == null ? 0 : publisher.hashCode(), count);

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 /// if it goes to the store. Only QoS 2 waits for the store, which finds duplicates.
 ///
 /// Owner: the publisher's loop.
-final class SingleNodePaths implements PublishPaths {
+public final class SingleNodePaths implements PublishPaths {
   private final Distributor distributor;
   private final AckLevel storedLevel;
   private final int[] onTheWay = new int[3]; // to the store, by QoS
   private @Nullable Runnable afterWrites;
 
-  SingleNodePaths(Distributor distributor, AckLevel storedLevel) {
+  public SingleNodePaths(Distributor distributor, AckLevel storedLevel) {
     this.distributor = distributor;
     this.storedLevel = storedLevel;
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the loop. Limits: twice [SlowLimits#count()] subscribers with slow messages. It checks
 /// [#LOOKED_AT_ONCE] sessions with waiting messages a second.
-final class SlowSubscribers {
+public final class SlowSubscribers {
   private static final int LOOKED_AT_ONCE = 2_000;
   private static final long LOOKS_EACH_MILLIS = 1_000;
 
@@ -69,7 +69,7 @@ final class SlowSubscribers {
   private long floorMillis; // while full: less is not worth a look
   private long lookedAtMillis;
 
-  void limit(SlowLimits limits) {
+  public void limit(SlowLimits limits) {
     thresholdMillis = limits.threshold().isZero() ? Long.MAX_VALUE : limits.threshold().toMillis();
     count = limits.count();
     halfMillis = Math.max(1, limits.window().toMillis() / 2);
@@ -84,7 +84,7 @@ final class SlowSubscribers {
     return thresholdMillis;
   }
 
-  void clear() {
+  public void clear() {
     slow.clear();
     floorMillis = 0;
     for (Lag lag : lagging) {
@@ -166,7 +166,7 @@ final class SlowSubscribers {
   }
 
   /// Called at each tick of the loop.
-  void tick(long nowMillis) {
+  public void tick(long nowMillis) {
     if (lagging.isEmpty() && floorMillis == 0 || nowMillis - lookedAtMillis < LOOKS_EACH_MILLIS) {
       return;
     }
@@ -202,7 +202,7 @@ final class SlowSubscribers {
   }
 
   /// The slowest subscribers, by latency and by growth.
-  List<SlowSubscriber> worst(long nowMillis) {
+  public List<SlowSubscriber> worst(long nowMillis) {
     slow.values().removeIf(one -> isOver(one, nowMillis));
     Map<String, SlowSubscriber> found = new HashMap<>();
     Map<String, Lag> lags = new HashMap<>();

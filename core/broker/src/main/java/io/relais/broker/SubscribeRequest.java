@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// SUBACK answers for all filters, in their order. [MQTT-3.8.4-5]
 ///
 /// Owner: the session's loop.
-final class SubscribeRequest {
+public final class SubscribeRequest {
   private static final int REPLAYS_MAX = 16;
 
   private final BrokerSettings settings;
@@ -42,7 +42,7 @@ final class SubscribeRequest {
   private int next; // of `wanted`, to ask the policy about
 
   /// @throws MalformedPacket if the standard requires closing the connection
-  SubscribeRequest(
+  public SubscribeRequest(
       Session session,
       Packet.Subscribe subscribe,
       BrokerSettings settings,
@@ -139,7 +139,7 @@ final class SubscribeRequest {
   }
 
   /// @param done gets the SUBACK, on the loop
-  void run(Consumer<Packet> done) {
+  public void run(Consumer<Packet> done) {
     Policy policy = session.status().policy();
     while (next < wanted.size()) {
       StoredSubscription subscription = wanted.get(next);

@@ -3,7 +3,7 @@ package io.relais.broker;
 /// A connected session, as the destination of routed messages.
 ///
 /// Owner: the session's loop. Any thread may call [#session], [#clientId] and [#load].
-interface Subscriber {
+public interface Subscriber {
   SessionStatus session();
 
   String clientId();

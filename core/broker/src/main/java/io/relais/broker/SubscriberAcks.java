@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Handles the PUBACK, PUBREC and PUBCOMP packets of a subscriber.
 ///
 /// Owner: the session's loop.
-final class SubscriberAcks {
+public final class SubscriberAcks {
   private final SessionStatus session;
   private final Outbound outbound;
   private final Outbox out;
@@ -28,7 +28,7 @@ final class SubscriberAcks {
     this.queue = queue;
   }
 
-  void onPuback(int packetId) throws MalformedPacket {
+  public void onPuback(int packetId) throws MalformedPacket {
     assert session.loop().inEventLoop();
     Sent sent = unacknowledged(packetId);
     if (sent == null) {
@@ -40,7 +40,7 @@ final class SubscriberAcks {
     outbound.onAcknowledged(sent); // whatever its reason says [MQTT-4.4.0-2] [MQTT-4.8.2-6]
   }
 
-  void onPubrec(int packetId, int reasonCode) throws MalformedPacket {
+  public void onPubrec(int packetId, int reasonCode) throws MalformedPacket {
     assert session.loop().inEventLoop();
     Sent sent = unacknowledged(packetId);
     ProtocolVersion version = session.client().version();
@@ -81,7 +81,7 @@ final class SubscriberAcks {
             });
   }
 
-  void onPubcomp(int packetId) {
+  public void onPubcomp(int packetId) {
     assert session.loop().inEventLoop();
     Sent sent = unacknowledged(packetId);
     if (sent != null && sent.state == State.RELEASED) {

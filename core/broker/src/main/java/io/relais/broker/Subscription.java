@@ -6,28 +6,28 @@ import io.relais.storage.StoredSubscription;
 /// A subscription of a connected session.
 ///
 /// Owner: the session's loop. Any thread may read the final fields.
-final class Subscription {
-  final Subscriber subscriber;
-  final StoredSubscription stored;
-  final int qos;
-  final boolean noLocal;
-  final boolean retainAsPublished;
-  final int[] ids;
+public final class Subscription {
+  public final Subscriber subscriber;
+  public final StoredSubscription stored;
+  public final int qos;
+  public final boolean noLocal;
+  public final boolean retainAsPublished;
+  public final int[] ids;
 
   /// Whether the SUBACK was sent. A named queue sends nothing before that.
-  volatile boolean isAnswered;
+  public volatile boolean isAnswered;
 
   /// Whether it is in its [SharedGroup].
-  boolean hasJoined;
+  public boolean hasJoined;
 
   /// Its position in its [SubscriptionList] or [SharedGroup], whose owner sets it.
   int index;
 
-  /// The number of entries from a [Dispatcher] that are not in the load of the session yet. Only
+  /// The number of entries from a `Dispatcher` that are not in the load of the session yet. Only
   /// the dispatcher's loop changes it. For others it is an estimate.
-  int onTheWay;
+  public int onTheWay;
 
-  Subscription(Subscriber subscriber, StoredSubscription stored) {
+  public Subscription(Subscriber subscriber, StoredSubscription stored) {
     this.subscriber = subscriber;
     this.stored = stored;
     this.qos = stored.qos();
@@ -36,7 +36,7 @@ final class Subscription {
     this.ids = stored.id() == 0 ? QueueEntry.NO_IDS : new int[] {stored.id()};
   }
 
-  SessionStatus session() {
+  public SessionStatus session() {
     return subscriber.session();
   }
 }

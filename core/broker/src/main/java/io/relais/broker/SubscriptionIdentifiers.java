@@ -13,7 +13,7 @@ public enum SubscriptionIdentifiers {
   /// One copy for each identifier. [MQTT-3.3.4-5]
   SEPARATE;
 
-  boolean separatesFor(String clientId, Properties connect) {
+  public boolean separatesFor(String clientId, Properties connect) {
     return this == SEPARATE
         || this == AUTO && (clientId.startsWith("nodered") || isOfNodeRed(connect));
   }

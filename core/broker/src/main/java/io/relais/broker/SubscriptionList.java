@@ -5,13 +5,13 @@ import java.util.Arrays;
 /// The subscribers of a filter on one loop.
 ///
 /// Owner: the loop. Routes of other loops contain the list, but those loops never read it.
-final class SubscriptionList {
+public final class SubscriptionList {
   private static final Subscription[] NONE = {};
 
   private Subscription[] members = NONE;
   private int size;
 
-  int size() {
+  public int size() {
     return size;
   }
 
@@ -19,7 +19,7 @@ final class SubscriptionList {
     return members[index];
   }
 
-  void add(Subscription subscriber) {
+  public void add(Subscription subscriber) {
     if (size == members.length) {
       members = Arrays.copyOf(members, Math.max(2, size + (size >> 1)));
     }
@@ -28,7 +28,7 @@ final class SubscriptionList {
   }
 
   /// Moves the last one to the free position, because the order does not matter.
-  void remove(Subscription subscriber) {
+  public void remove(Subscription subscriber) {
     Subscription last = members[--size];
     members[subscriber.index] = last;
     last.index = subscriber.index;

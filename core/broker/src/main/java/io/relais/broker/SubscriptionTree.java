@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// their loops.
 ///
 /// Owner: changes need the lock of this object. Any thread reads it without a lock.
-final class SubscriptionTree {
+public final class SubscriptionTree {
   static final Tap[] NO_TAPS = {};
   private static final TopicMeter[] NO_METERS = {};
   private static final SharedGroup[] NO_GROUPS = {};
@@ -26,7 +26,7 @@ final class SubscriptionTree {
   private static final RemoteMembers[] NO_MEMBERS = {};
 
   /// Learns which filters have subscribers on this node. Called with the lock of the tree.
-  interface Follower {
+  public interface Follower {
     /// @param filters with subscribers, apart from shared groups
     void onAll(List<String> filters, List<SharedGroup> groups);
 
@@ -39,7 +39,7 @@ final class SubscriptionTree {
   ///
   /// @param transients for each loop the subscribers with transient sessions, or null
   /// @param persistents the same for persistent sessions
-  record Leaf(
+  public record Leaf(
       @Nullable SubscriptionList[] transients,
       @Nullable SubscriptionList[] persistents,
       SharedGroup[] groups,
@@ -81,7 +81,7 @@ final class SubscriptionTree {
     }
 
     /// Whether there are subscribers, apart from shared groups.
-    boolean isSubscribed() {
+    public boolean isSubscribed() {
       return hasAny(transients) || hasAny(persistents);
     }
 
@@ -120,13 +120,13 @@ final class SubscriptionTree {
   private final List<Follower> followers = new ArrayList<>(0);
   private volatile int metersInAll;
 
-  SubscriptionTree(int loops, SharedPolicy policy) {
+  public SubscriptionTree(int loops, SharedPolicy policy) {
     @Nullable SubscriptionList[] none = new SubscriptionList[loops];
     this.empty = new Leaf(none, none, NO_GROUPS, NO_TAPS, NO_METERS, NO_NODES, NO_MEMBERS);
     this.policy = policy;
   }
 
-  SharedPolicy policy() {
+  public SharedPolicy policy() {
     return policy;
   }
 
@@ -135,7 +135,7 @@ final class SubscriptionTree {
   }
 
   /// Any thread. The same is true for [#remove(String, Tap)].
-  synchronized void add(String filter, Tap tap) {
+  public synchronized void add(String filter, Tap tap) {
     Leaf there = tree.get(filter);
     Leaf leaf = there == null ? empty : there;
     Tap[] taps = Arrays.copyOf(leaf.taps, leaf.taps.length + 1);
@@ -143,7 +143,7 @@ final class SubscriptionTree {
     put(filter, leaf.with(taps));
   }
 
-  synchronized void remove(String filter, Watch watch) {
+  public synchronized void remove(String filter, Watch watch) {
     Leaf leaf = tree.get(filter);
     if (leaf != null) {
       for (Tap tap : leaf.taps) {
@@ -154,7 +154,7 @@ final class SubscriptionTree {
     }
   }
 
-  synchronized void remove(String filter, Tap tap) {
+  public synchronized void remove(String filter, Tap tap) {
     Leaf leaf = tree.get(filter);
     if (leaf != null) {
       Tap[] taps = Arrays.stream(leaf.taps).filter(other -> other != tap).toArray(Tap[]::new);
@@ -163,7 +163,7 @@ final class SubscriptionTree {
   }
 
   /// Any thread. The same is true for [#remove(TopicMeter)].
-  synchronized void add(TopicMeter meter) {
+  public synchronized void add(TopicMeter meter) {
     Leaf there = tree.get(meter.filter());
     Leaf leaf = there == null ? empty : there;
     TopicMeter[] meters = Arrays.copyOf(leaf.meters, leaf.meters.length + 1);
@@ -172,7 +172,7 @@ final class SubscriptionTree {
     metersInAll++;
   }
 
-  synchronized void remove(TopicMeter meter) {
+  public synchronized void remove(TopicMeter meter) {
     Leaf leaf = tree.get(meter.filter());
     if (leaf != null) {
       TopicMeter[] meters =
@@ -185,7 +185,7 @@ final class SubscriptionTree {
   /// Returns the list of a loop for a filter, and creates it if necessary. Called on that loop.
   ///
   /// @param persistent whether it is the list for persistent sessions
-  synchronized SubscriptionList attach(String filter, int loop, boolean persistent) {
+  public synchronized SubscriptionList attach(String filter, int loop, boolean persistent) {
     Leaf there = tree.get(filter);
     Leaf leaf = there == null ? empty : there;
     SubscriptionList list = leaf.lists(persistent)[loop];
@@ -197,14 +197,14 @@ final class SubscriptionTree {
   }
 
   /// Removes an empty list. Called on its loop.
-  synchronized void detach(String filter, int loop, boolean persistent) {
+  public synchronized void detach(String filter, int loop, boolean persistent) {
     Leaf leaf = tree.get(filter);
     if (leaf != null) {
       put(filter, leaf.with(loop, persistent, null));
     }
   }
 
-  synchronized void join(Subscription member) {
+  public synchronized void join(Subscription member) {
     SubscriptionFilter shared = member.stored.filter();
     String filter = shared.filter();
     Leaf before = tree.get(filter);
@@ -224,7 +224,7 @@ final class SubscriptionTree {
     followers.forEach(follower -> follower.onMembers(made));
   }
 
-  synchronized void leave(Subscription member) {
+  public synchronized void leave(Subscription member) {
     SubscriptionFilter shared = member.stored.filter();
     String filter = shared.filter();
     Leaf leaf = tree.get(filter);
@@ -246,7 +246,7 @@ final class SubscriptionTree {
   }
 
   /// The connected members of a shared group; null if there are none. Any thread.
-  @Nullable SharedGroup group(SubscriptionFilter shared) {
+  public @Nullable SharedGroup group(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     if (leaf != null) {
       for (SharedGroup there : leaf.groups) {
@@ -259,7 +259,7 @@ final class SubscriptionTree {
   }
 
   /// The members of a shared group on other nodes. Any thread.
-  List<RemoteMembers> elsewhere(SubscriptionFilter shared) {
+  public List<RemoteMembers> elsewhere(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     return leaf == null || leaf.remoteMembers.length == 0
         ? List.of()
@@ -282,7 +282,7 @@ final class SubscriptionTree {
   // ---- other nodes
 
   /// Tells somebody about all filters with subscribers, then about each change.
-  synchronized void follow(Follower follower) {
+  public synchronized void follow(Follower follower) {
     List<String> standing = new ArrayList<>();
     List<SharedGroup> groups = new ArrayList<>();
     tree.forEach(
@@ -296,12 +296,12 @@ final class SubscriptionTree {
     followers.add(follower);
   }
 
-  synchronized void unfollow(Follower follower) {
+  public synchronized void unfollow(Follower follower) {
     followers.remove(follower);
   }
 
   /// A node has subscribers for a filter.
-  synchronized void add(String filter, RemoteSubscriber node) {
+  public synchronized void add(String filter, RemoteSubscriber node) {
     Leaf there = tree.get(filter);
     Leaf leaf = there == null ? empty : there;
     if (!Arrays.asList(leaf.nodes).contains(node)) {
@@ -311,7 +311,7 @@ final class SubscriptionTree {
     }
   }
 
-  synchronized void remove(String filter, RemoteSubscriber node) {
+  public synchronized void remove(String filter, RemoteSubscriber node) {
     Leaf leaf = tree.get(filter);
     if (leaf != null) {
       put(
@@ -324,7 +324,7 @@ final class SubscriptionTree {
   }
 
   /// A node has another number of members in a shared group.
-  synchronized void set(RemoteMembers members) {
+  public synchronized void set(RemoteMembers members) {
     String filter = members.group().filter();
     Leaf there = tree.get(filter);
     Leaf leaf = there == null ? empty : there;
@@ -338,7 +338,7 @@ final class SubscriptionTree {
   }
 
   /// Forgets the filters of a node.
-  void removeFilters(RemoteSubscriber node) {
+  public void removeFilters(RemoteSubscriber node) {
     List<String> filters = new ArrayList<>();
     tree.forEach(
         (filter, leaf) -> {
@@ -350,7 +350,7 @@ final class SubscriptionTree {
   }
 
   /// Forgets the members of shared groups on a node.
-  void removeMembers(RemoteSubscriber node) {
+  public void removeMembers(RemoteSubscriber node) {
     List<RemoteMembers> members = new ArrayList<>();
     tree.forEach(
         (filter, leaf) -> {
@@ -364,7 +364,7 @@ final class SubscriptionTree {
   }
 
   /// Counts a drop in the meters of the topic.
-  void meterDrop(String topic, int row) {
+  public void meterDrop(String topic, int row) {
     if (metersInAll > 0) {
       match(
           topic,
@@ -376,16 +376,16 @@ final class SubscriptionTree {
     }
   }
 
-  boolean hasMeters() {
+  public boolean hasMeters() {
     return metersInAll > 0;
   }
 
   /// Visits all filters, in no particular order. Any thread.
-  void forEach(java.util.function.BiConsumer<String, Leaf> visitor) {
+  public void forEach(java.util.function.BiConsumer<String, Leaf> visitor) {
     tree.forEach(visitor);
   }
 
-  @Nullable Leaf leaf(String filter) {
+  public @Nullable Leaf leaf(String filter) {
     return tree.get(filter);
   }
 

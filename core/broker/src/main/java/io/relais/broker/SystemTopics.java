@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// the store.
 ///
 /// Owner: `update` runs on the first loop; all loops read `values`.
-final class SystemTopics {
+public final class SystemTopics {
   private static final String PREFIX = "$SYS/broker/";
   private static final int[] LOAD_MINUTES = {1, 5, 15};
 
@@ -40,7 +40,7 @@ final class SystemTopics {
   private final Map<String, Double> loads = new TreeMap<>();
   private long connectedMax;
 
-  SystemTopics(
+  public SystemTopics(
       Store store,
       IntSupplier connectedClients,
       IntSupplier connectedPersistentClients,
@@ -58,7 +58,7 @@ final class SystemTopics {
   }
 
   /// Starts the updates. Call this once.
-  void start() {
+  public void start() {
     if (intervalSeconds > 0) {
       begin(distributor.loop(), intervalSeconds);
     }
@@ -79,7 +79,7 @@ final class SystemTopics {
   /// Changes the interval of updates. Any thread.
   ///
   /// @param seconds 0: no updates, and new subscribers get no values
-  void each(int seconds) {
+  public void each(int seconds) {
     Loop loop = distributor.loop();
     loop.eventLoop()
         .execute(
@@ -101,7 +101,7 @@ final class SystemTopics {
   }
 
   /// Any thread.
-  List<Message> matching(String filter) {
+  public List<Message> matching(String filter) {
     List<Message> found = new ArrayList<>();
     for (Message value : values.values()) {
       if (Topics.matches(filter, value.topic())) {

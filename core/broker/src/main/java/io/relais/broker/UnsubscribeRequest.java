@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /// end their subscriptions.
 ///
 /// Owner: the session's loop.
-final class UnsubscribeRequest {
+public final class UnsubscribeRequest {
   private final Session session;
   private final RemoteNodes remote;
   private final int packetId;
@@ -22,7 +22,7 @@ final class UnsubscribeRequest {
   private final List<ReasonCode> reasons = new ArrayList<>(); // errors have no filter
 
   /// @throws MalformedPacket if the standard requires closing the connection
-  UnsubscribeRequest(
+  public UnsubscribeRequest(
       Session session, Packet.Unsubscribe unsubscribe, RemoteNodes remote, Rewrites rewrites)
       throws MalformedPacket {
     this.session = session;
@@ -44,7 +44,7 @@ final class UnsubscribeRequest {
   }
 
   /// @param done gets the UNSUBACK, on the loop
-  void run(Consumer<Packet> done) {
+  public void run(Consumer<Packet> done) {
     // As on one node, the client still gets what was published before.
     remote.afterCatchingUp(
         session.loop(),

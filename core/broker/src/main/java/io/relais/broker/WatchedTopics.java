@@ -4,7 +4,7 @@ import io.relais.broker.trace.Watch;
 import io.relais.storage.Message;
 
 /// Adds a [Watch] of topics to the subscription tree, so that routes contain it.
-record WatchedTopics(Watch watch) implements Tap {
+public record WatchedTopics(Watch watch) implements Tap {
   /// Does nothing, because the `MessageTrace` of the message already records everything.
   @Override
   public void offer(Message message) {}

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// checked once in each round.
 ///
 /// Owner: the loop.
-final class Wheel {
+public final class Wheel {
   private static final int SLOTS = 512;
 
   /// An object with a deadline. The deadline may change.
-  interface Timed {
+  public interface Timed {
     /// In log time; `Long.MAX_VALUE`: never.
     long deadlineMillis();
 
@@ -30,7 +30,7 @@ final class Wheel {
 
   /// Adds an object. It is told when its deadline has come. Add it again if its deadline becomes
   /// earlier, but not if it becomes later.
-  void add(Timed timed, long nowMillis) {
+  public void add(Timed timed, long nowMillis) {
     long deadline = timed.deadlineMillis();
     if (deadline == Long.MAX_VALUE) {
       return;
@@ -46,7 +46,7 @@ final class Wheel {
     there.add(timed);
   }
 
-  void advance(long nowMillis) {
+  public void advance(long nowMillis) {
     long to = nowMillis / Loop.TICK_MILLIS;
     if (step < 0 || to - step > SLOTS) {
       step = Math.max(step, to - SLOTS);

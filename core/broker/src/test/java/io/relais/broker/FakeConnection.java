@@ -20,17 +20,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// An MQTT connection without a socket. It has a real [Outbox], and notes what it is asked to do.
-final class FakeConnection implements ConnectionControl {
-  static final int PAYLOAD_BYTES_MAX = 100;
+public final class FakeConnection implements ConnectionControl {
+  public static final int PAYLOAD_BYTES_MAX = 100;
 
   /// Packets that the client has sent while reading was paused.
-  interface Input {
+  public interface Input {
     void handle() throws MalformedPacket;
   }
 
-  @Nullable Input onNextResume;
-  final Set<PauseReason> pauses = EnumSet.noneOf(PauseReason.class);
-  @Nullable ReasonCode endedWith;
+  public @Nullable Input onNextResume;
+  public final Set<PauseReason> pauses = EnumSet.noneOf(PauseReason.class);
+  public @Nullable ReasonCode endedWith;
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private final Client client;

@@ -15,31 +15,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps what a loop asks of the store, until the test answers it.
-final class FakeLane implements Lane {
+public final class FakeLane implements Lane {
   private record Submitted(Command command, Consumer<Outcome> outcome) {}
 
   private record Read(long from, Consumer<List<QueueEntry>> page) {}
 
   private final ArrayDeque<Submitted> submitted = new ArrayDeque<>();
-  int looks;
+  public int looks;
   private final ArrayDeque<Read> reads = new ArrayDeque<>();
 
   /// The commands that have no answer yet, oldest first.
-  List<Command> commands() {
+  public List<Command> commands() {
     return submitted.stream().map(Submitted::command).toList();
   }
 
   /// Answers the oldest command.
-  void answer(Outcome outcome) {
+  public void answer(Outcome outcome) {
     submitted.remove().outcome.accept(outcome);
   }
 
-  boolean hasReads() {
+  public boolean hasReads() {
     return !reads.isEmpty();
   }
 
   /// Answers the oldest read from a queue that has these entries.
-  void answerRead(List<QueueEntry> queue) {
+  public void answerRead(List<QueueEntry> queue) {
     Read read = reads.remove();
     read.page.accept(queue.stream().filter(entry -> entry.sequence() >= read.from).toList());
   }

@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The real parts of a node with one loop, but without threads. The test sets the time, runs the
 /// tasks of the loop, and answers in place of the store.
-final class OneLoop implements AutoCloseable {
-  static final int RECEIVE_MAXIMUM = 3;
+public final class OneLoop implements AutoCloseable {
+  public static final int RECEIVE_MAXIMUM = 3;
   static final int BACKLOG_MESSAGES_MAX = 2;
 
   /// The limits that tests vary.
-  record Options(
+  public record Options(
       int maxInflight, boolean inflightPacing, int queueMessages, int outboundTopicAliases) {
     static final Options DEFAULT = new Options(100, true, BACKLOG_MESSAGES_MAX, 10);
 
@@ -96,10 +96,10 @@ final class OneLoop implements AutoCloseable {
       boolean refusesControlCharacters)
       implements BrokerSettings.Mqtt {}
 
-  final FakeLane lane = new FakeLane();
-  final LiveRules rules = new LiveRules(Policy.OPEN);
-  final Dispatchers dispatchers;
-  long nowMillis = 1_000;
+  public final FakeLane lane = new FakeLane();
+  public final LiveRules rules = new LiveRules(Policy.OPEN);
+  public final Dispatchers dispatchers;
+  public long nowMillis = 1_000;
 
   private final EmbeddedChannel tasks = new EmbeddedChannel();
   private final Store store =
@@ -118,15 +118,15 @@ final class OneLoop implements AutoCloseable {
   private final AppliedMessages applied;
   private final List<FakeConnection> connections = new ArrayList<>();
 
-  OneLoop() {
+  public OneLoop() {
     this(null, 1 << 30);
   }
 
-  OneLoop(Options options) {
+  public OneLoop(Options options) {
     this(null, 1 << 30, options);
   }
 
-  OneLoop(@Nullable EventLoop owner, long memoryBytes) {
+  public OneLoop(@Nullable EventLoop owner, long memoryBytes) {
     this(owner, memoryBytes, Options.DEFAULT);
   }
 
@@ -173,10 +173,10 @@ final class OneLoop implements AutoCloseable {
   }
 
   /// A client with an open session.
-  final class Connected {
-    final SessionStatus session;
-    final FakeConnection connection;
-    final Outbound outbound;
+  public final class Connected {
+    public final SessionStatus session;
+    public final FakeConnection connection;
+    public final Outbound outbound;
 
     private Connected(Client client, boolean persistent, Properties connect) {
       session = new SessionStatus(loop, client, null, persistent, rules.policy());
@@ -196,12 +196,12 @@ final class OneLoop implements AutoCloseable {
       session.open();
     }
 
-    Inbound inboundOnSingleNode() {
+    public Inbound inboundOnSingleNode() {
       return inbound(new SingleNodePaths(parts.distributor(), AckLevel.PERSISTED));
     }
 
     /// The node has no leases, so it does not know the subscribers of the others.
-    Inbound inboundInCluster() {
+    public Inbound inboundInCluster() {
       return inbound(new ClusterPaths(connection, parts.distributor(), store, remote, applied));
     }
 
@@ -224,7 +224,7 @@ final class OneLoop implements AutoCloseable {
           rules.interception().get());
     }
 
-    Subscription subscribe(String text, int qos) throws MalformedPacket {
+    public Subscription subscribe(String text, int qos) throws MalformedPacket {
       SubscriptionFilter filter = SubscriptionFilter.parse(text);
       var subscription =
           new Subscription(outbound, new StoredSubscription(filter, qos, false, false, 0, 0));
@@ -240,7 +240,7 @@ final class OneLoop implements AutoCloseable {
     }
 
     /// Ends the session of the member of a shared group.
-    void leave(Subscription member) {
+    public void leave(Subscription member) {
       session.end();
       var _ = outbound.end();
       tree.leave(member);
@@ -248,35 +248,35 @@ final class OneLoop implements AutoCloseable {
     }
 
     /// Ends the turn, and returns what the client has got since the last call.
-    List<Packet> received() throws MalformedPacket {
+    public List<Packet> received() throws MalformedPacket {
       runTasks();
       return connection.takeSent();
     }
 
     /// Like [#received], for a client that gets nothing but messages.
-    List<String> payloads() throws MalformedPacket {
+    public List<String> payloads() throws MalformedPacket {
       return received().stream()
           .map(one -> new String(((Packet.Publish) one).payload(), UTF_8))
           .toList();
     }
   }
 
-  Connected connect(String clientId) {
+  public Connected connect(String clientId) {
     return connect(clientId, ProtocolVersion.MQTT_5, false, Properties.NONE);
   }
 
-  Connected connect(
+  public Connected connect(
       String clientId, ProtocolVersion version, boolean persistent, Properties connect) {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     return new Connected(
         new Client(clientId, null, version, address, null, "tcp", true), persistent, connect);
   }
 
-  static Properties receiveMaximum(int messages) {
+  public static Properties receiveMaximum(int messages) {
     return Properties.builder().add(Property.RECEIVE_MAXIMUM, messages).build();
   }
 
-  static Message message(String payload, int qos, long expiresAtMillis) {
+  public static Message message(String payload, int qos, long expiresAtMillis) {
     return new Message(
         "t",
         Message.topicBytes("t"),
@@ -288,31 +288,31 @@ final class OneLoop implements AutoCloseable {
         null);
   }
 
-  static QueueEntry entry(long sequence, Message message) {
+  public static QueueEntry entry(long sequence, Message message) {
     return new QueueEntry(sequence, message, message.qos(), false, QueueEntry.NO_IDS, false);
   }
 
-  void runTasks() {
+  public void runTasks() {
     tasks.runPendingTasks();
   }
 
   /// The duties of a node without clients.
-  LocalClients localClients(boolean isDrained) {
+  public LocalClients localClients(boolean isDrained) {
     return new LocalClients(loop, new Directory(store), () -> isDrained);
   }
 
   /// Ends a batch of the cluster's log, as the applier does.
-  void flushApplied() {
+  public void flushApplied() {
     applied.flush();
   }
 
-  void pass(long millis) {
+  public void pass(long millis) {
     nowMillis += millis;
     loop.updateTime();
     tasks.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
   }
 
-  long count(Counter counter) {
+  public long count(Counter counter) {
     return loop.counters().get(counter);
   }
 

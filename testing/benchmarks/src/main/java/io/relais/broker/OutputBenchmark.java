@@ -31,8 +31,6 @@ import org.openjdk.jmh.annotations.TearDown;
 /// gathered in an [Outbox], and passed to the channel at the end of the loop's turn, 64 messages
 /// each. The channel has no socket below it, so the system call is not in the figures.
 ///
-/// In this package since the types are its own.
-///
 /// Owner: JMH's one thread, which is the loop as well.
 @State(Scope.Benchmark)
 public class OutputBenchmark {
@@ -80,7 +78,7 @@ public class OutputBenchmark {
   private final LoopParts parts =
       LoopParts.of(loop, SETTINGS, router, new Directory(store), new AtomicInteger());
   private final Outbox outbox = new Outbox(loop, parts.buffers(), parts.directMemory(), channel);
-  private final Delivery delivery = new Delivery(loop.counters(), loop.index());
+  private final Delivery delivery = parts.distributor().delivery();
   private final Route route = router.route(TOPIC, TOPIC.getBytes(StandardCharsets.UTF_8));
   private final PublishView view = new PublishView();
 
