@@ -2,6 +2,8 @@ package io.relais.broker;
 
 import io.relais.broker.count.Drops;
 import io.relais.broker.listener.ListenerCounters;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.rate.Flapping;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Inflow;
+import io.relais.broker.loop.Loop;
 import io.relais.cluster.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Inflow;
+import io.relais.broker.loop.Loop;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PublishView;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBudgets;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;

@@ -20,6 +20,8 @@ import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.listener.Sockets;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.rate.Flapping;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.trace.Watches;

@@ -4,6 +4,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drop;
 import io.relais.broker.count.Drops;
+import io.relais.broker.loop.Loop;
 import io.relais.cluster.CalendarTime;
 import io.relais.protocol.Mount;
 import io.relais.protocol.Packet;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;

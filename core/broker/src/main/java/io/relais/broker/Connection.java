@@ -14,6 +14,8 @@ import io.relais.broker.access.Client;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.trace.TimelineEntry.Direction;
 import io.relais.cluster.Store;
 import io.relais.protocol.AckView;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Outbox;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 

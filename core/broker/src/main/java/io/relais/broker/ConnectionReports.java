@@ -4,6 +4,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.listener.RefusalLog;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.Flapping;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;

@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Client;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.trace.Probe;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.trace.TimelineEntry;

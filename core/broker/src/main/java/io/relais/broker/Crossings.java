@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
 import io.relais.storage.table.ByteWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package io.relais.broker;
 
 import io.relais.broker.count.Counter;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Wheel;
 import io.relais.protocol.ReasonCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

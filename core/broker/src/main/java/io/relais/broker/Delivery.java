@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.TopicMeter;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.Mount;

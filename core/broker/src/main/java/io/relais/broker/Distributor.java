@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.count.TopicMeter;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.ProtocolVersion;

@@ -2,6 +2,9 @@ package io.relais.broker;
 
 import io.relais.broker.Window.Sent;
 import io.relais.broker.Window.State;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBudgets;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.view.InFlight;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

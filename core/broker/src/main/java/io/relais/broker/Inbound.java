@@ -6,6 +6,7 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Lane;

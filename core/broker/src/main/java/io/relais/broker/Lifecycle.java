@@ -9,6 +9,7 @@ import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.listener.RefusalLog;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.Timeline;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;

@@ -8,6 +8,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
 import io.relais.broker.access.Reply;
 import io.relais.broker.count.Counter;
+import io.relais.broker.loop.Loop;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;

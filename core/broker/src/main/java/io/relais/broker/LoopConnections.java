@@ -1,6 +1,8 @@
 package io.relais.broker;
 
 import io.relais.broker.count.Counter;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Outbox;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

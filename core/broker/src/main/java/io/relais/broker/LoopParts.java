@@ -1,6 +1,11 @@
 package io.relais.broker;
 
 import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.loop.BufferPool;
+import io.relais.broker.loop.DirectMemory;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBudgets;
+import io.relais.broker.loop.Wheel;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.trace.TraceLimits;

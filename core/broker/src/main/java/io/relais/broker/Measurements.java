@@ -3,6 +3,8 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.TopicMeter;
 import io.relais.broker.listener.ListenerCounters;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.broker.view.HeldBytes;
 import io.relais.broker.view.SlowLimits;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
 import io.relais.cluster.Store;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.PacketDecoder;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;
+import io.relais.broker.loop.Inflow;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;

@@ -6,6 +6,8 @@ import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Peer;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.ReasonCode;

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.Rates;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Bus;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
 import io.relais.protocol.SubscriptionFilter;
 import org.jspecify.annotations.Nullable;
 

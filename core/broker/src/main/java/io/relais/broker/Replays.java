@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import io.relais.storage.StreamBlock;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
+
 /// Measures how long a client takes to acknowledge messages, and reports it to [SlowSubscribers].
 /// It measures one QoS 1 or 2 message at a time, until that one or a later one is acknowledged.
 ///

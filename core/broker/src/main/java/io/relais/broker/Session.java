@@ -5,6 +5,8 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.view.ClientState;

@@ -4,6 +4,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.LivePolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.tenant.Tenant;
 import org.jspecify.annotations.Nullable;
 

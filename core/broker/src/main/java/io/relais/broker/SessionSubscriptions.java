@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;

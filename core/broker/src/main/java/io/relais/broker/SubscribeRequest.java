@@ -5,6 +5,7 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.loop.Loop;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;

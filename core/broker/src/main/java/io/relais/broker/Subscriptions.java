@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
 import io.relais.broker.view.ClientSubscriptions;
 import io.relais.broker.view.FilterState;
 import io.relais.broker.view.Page;

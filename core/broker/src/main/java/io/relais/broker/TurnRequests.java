@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,6 +2,8 @@ package io.relais.broker;
 
 import io.netty.buffer.ByteBuf;
 import io.relais.broker.access.HeldMemory;
+import io.relais.broker.loop.BufferPool;
+import io.relais.broker.loop.LoopBudgets;
 
 /// Bytes from a client that cannot be handled yet: the beginning of a packet, or everything that
 /// arrives while reading is paused. The array grows with the received bytes. So a client cannot use

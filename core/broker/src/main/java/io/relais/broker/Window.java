@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.loop.LoopBudgets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.access.Client;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.trace.Watches;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;

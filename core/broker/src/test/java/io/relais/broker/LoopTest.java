@@ -6,6 +6,8 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.count.Drops;
+import io.relais.broker.loop.Inflow;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;

@@ -8,6 +8,8 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drops;
+import io.relais.broker.loop.Inflow;
+import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.rate.RateSettings;
 import io.relais.broker.rate.Rates;

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.loop.LoopBudgets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -3,6 +3,8 @@ package io.relais.broker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.count.Drops;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.rate.RateSettings;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.TraceLimits;

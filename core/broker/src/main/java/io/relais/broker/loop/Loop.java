@@ -1,8 +1,9 @@
-package io.relais.broker;
+package io.relais.broker.loop;
 
 import static java.util.Objects.requireNonNull;
 
 import io.netty.channel.EventLoop;
+import io.relais.broker.MessageCopier;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.loop;
 
 import java.util.ArrayDeque;
 import java.util.function.IntSupplier;

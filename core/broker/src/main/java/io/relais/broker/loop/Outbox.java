@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.loop;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

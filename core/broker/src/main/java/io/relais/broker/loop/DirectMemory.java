@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.loop;
 
 import io.netty.util.internal.PlatformDependent;
 import java.util.ArrayList;

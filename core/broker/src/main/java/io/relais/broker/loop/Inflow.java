@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.loop;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

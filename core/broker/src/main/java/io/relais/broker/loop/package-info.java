@@ -1,0 +1,8 @@
+/// The event loop: its turns, timers, memory budgets and buffers, and the outbox of each
+/// connection.
+///
+/// This package is internal. It uses none of the other layers of the broker.
+@NullMarked
+package io.relais.broker.loop;
+
+import org.jspecify.annotations.NullMarked;

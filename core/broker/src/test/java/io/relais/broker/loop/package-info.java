@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.loop;
+
+import org.jspecify.annotations.NullMarked;
