@@ -13,6 +13,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
+import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.count.Drops;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Listener;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.PauseReason;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.cluster.Lane;

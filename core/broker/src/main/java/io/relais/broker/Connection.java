@@ -11,6 +11,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.relais.broker.Lifecycle.Phase;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
+import io.relais.broker.client.ConnectionTrace;
+import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;

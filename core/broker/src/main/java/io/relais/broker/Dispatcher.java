@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
 import io.relais.protocol.SubscriptionFilter;

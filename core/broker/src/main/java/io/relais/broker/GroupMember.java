@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.protocol.ReasonCode;

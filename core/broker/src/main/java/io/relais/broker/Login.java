@@ -7,6 +7,7 @@ import io.relais.broker.access.AuthenticationSource.Step;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
 import io.relais.broker.access.Reply;
+import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
 import io.relais.protocol.MalformedPacket;

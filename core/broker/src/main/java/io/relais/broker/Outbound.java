@@ -3,6 +3,8 @@ package io.relais.broker;
 import io.relais.broker.Backlog.Waiting;
 import io.relais.broker.Window.Sent;
 import io.relais.broker.Window.State;
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.Outbox;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.relais.broker.Lifecycle.Phase;
+import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.BufferPool;
 import io.relais.broker.loop.Loop;

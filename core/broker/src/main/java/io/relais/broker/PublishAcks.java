@@ -1,5 +1,8 @@
 package io.relais.broker;
 
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.PauseReason;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.trace.MessageTrace;

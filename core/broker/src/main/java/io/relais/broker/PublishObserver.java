@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;

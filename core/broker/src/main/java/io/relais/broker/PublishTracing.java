@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Rule;
 import io.relais.broker.access.Rules;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.trace.MessageTraces;

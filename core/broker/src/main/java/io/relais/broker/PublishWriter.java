@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.tenant.MountedMessages;

@@ -1,6 +1,8 @@
 package io.relais.broker;
 
 import io.relais.broker.access.ByteBudget;
+import io.relais.broker.client.LongNames;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.rewrite.LiveRewrites;
 import io.relais.broker.rewrite.Rewriter;
 import io.relais.broker.rewrite.Rewrites;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.Window.Sent;
 import io.relais.broker.Window.State;
 import io.relais.broker.access.Policy.Verdict;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.loop.ReadingTurns;

@@ -6,6 +6,8 @@ import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Policy.Verdict;
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.SessionStatus;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.TopicTree;
 import io.relais.storage.StoredSubscription;

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
 import io.relais.protocol.Property;

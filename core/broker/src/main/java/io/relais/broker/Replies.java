@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.client.ConnectionTrace;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.trace.TimelineEntry.Direction;
 import io.relais.protocol.Packet;

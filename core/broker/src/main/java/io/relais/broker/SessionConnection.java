@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.BanList;
+import io.relais.broker.client.ConnectionControl;
 import io.relais.protocol.ReasonCode;
 
 /// A connection, as seen by its [Session] and by code that finds the session by its client ID.

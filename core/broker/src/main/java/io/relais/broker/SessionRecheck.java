@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Policy.Verdict;
+import io.relais.broker.client.SessionStatus;
 import io.relais.storage.StoredSubscription;
 import java.util.List;
 import java.util.concurrent.Future;

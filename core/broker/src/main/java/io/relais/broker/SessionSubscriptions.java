@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.Policy;
+import io.relais.broker.client.LongNames;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.tenant.Tenant;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
+import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.loop.Loop;

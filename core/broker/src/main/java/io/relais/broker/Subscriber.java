@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.client.SessionStatus;
+
 /// A connected session, as the destination of routed messages.
 ///
 /// Owner: the session's loop. Any thread may call [#session], [#clientId] and [#load].

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.relais.broker.Window.Sent;
 import io.relais.broker.Window.State;
+import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Outbox;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PacketType;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.client.SessionStatus;
 import io.relais.storage.QueueEntry;
 import io.relais.storage.StoredSubscription;
 

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Policy.Verdict;
+import io.relais.broker.client.SessionStatus;
 import io.relais.protocol.Packet;
 import java.util.function.Consumer;
 

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.PauseReason;
 import io.relais.broker.loop.Loop;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
+import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;

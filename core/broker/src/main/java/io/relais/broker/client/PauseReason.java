@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.client;
 
 /// Why the broker has stopped reading from a connection. There can be several reasons at once.
 public enum PauseReason {

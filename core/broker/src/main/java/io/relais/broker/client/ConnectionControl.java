@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.client;
 
+import io.relais.broker.AckLevel;
 import io.relais.broker.loop.Outbox;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;

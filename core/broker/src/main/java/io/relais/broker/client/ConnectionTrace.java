@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.client;
 
 import io.relais.broker.access.Client;
 import io.relais.broker.loop.Outbox;
