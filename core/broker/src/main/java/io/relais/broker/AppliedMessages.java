@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Distributor;
 import io.relais.cluster.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;

@@ -2,6 +2,8 @@ package io.relais.broker;
 
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.Route;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PublishView;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
+import io.relais.broker.routing.Subscription;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;

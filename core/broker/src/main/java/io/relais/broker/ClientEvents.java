@@ -5,6 +5,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drop;
 import io.relais.broker.count.Drops;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Distributor;
 import io.relais.cluster.CalendarTime;
 import io.relais.protocol.Mount;
 import io.relais.protocol.Packet;

@@ -1,6 +1,8 @@
 package io.relais.broker;
 
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.RemoteSubscriber;
 import io.relais.storage.table.ByteWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

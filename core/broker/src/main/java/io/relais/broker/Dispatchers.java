@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.QueueEntry;
 import java.util.ArrayList;

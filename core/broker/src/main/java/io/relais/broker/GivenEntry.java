@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.routing.Subscription;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;

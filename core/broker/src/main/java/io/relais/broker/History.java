@@ -2,6 +2,8 @@ package io.relais.broker;
 
 import io.relais.broker.count.Drop;
 import io.relais.broker.count.Drops;
+import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.routing.WatchedTopics;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.trace.TimelineEntry;

@@ -5,6 +5,8 @@ import io.relais.broker.count.TopicMeter;
 import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.NodeCounters;
+import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.broker.view.HeldBytes;
 import io.relais.broker.view.SlowLimits;

@@ -1,6 +1,11 @@
 package io.relais.broker;
 
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.ChosenMembers;
+import io.relais.broker.routing.DeliveryOutcome;
+import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.Route;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.cluster.Store;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.PacketDecoder;

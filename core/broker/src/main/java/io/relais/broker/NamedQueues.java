@@ -2,6 +2,9 @@ package io.relais.broker;
 
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.RemoteMembers;
+import io.relais.broker.routing.SharedGroup;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.cluster.Store;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;

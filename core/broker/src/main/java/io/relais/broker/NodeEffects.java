@@ -4,6 +4,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;
 import io.relais.broker.loop.Inflow;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.Subscription;
 import io.relais.storage.QueueEntry;
 
 /// The subscriptions of a session that one copy of the current message is for.

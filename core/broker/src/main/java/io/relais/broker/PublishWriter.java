@@ -4,6 +4,8 @@ import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
 import io.relais.protocol.PacketEncoder;

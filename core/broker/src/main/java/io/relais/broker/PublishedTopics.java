@@ -6,6 +6,8 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.broker.rewrite.LiveRewrites;
 import io.relais.broker.rewrite.Rewriter;
 import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.routing.Route;
+import io.relais.broker.routing.RouteCache;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;

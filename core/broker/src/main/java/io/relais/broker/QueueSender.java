@@ -7,6 +7,7 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.loop.ReadingTurns;
+import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.protocol.PacketType;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;

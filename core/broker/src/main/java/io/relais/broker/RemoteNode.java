@@ -2,6 +2,8 @@ package io.relais.broker;
 
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.RemoteSubscriber;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;

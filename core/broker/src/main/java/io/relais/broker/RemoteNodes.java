@@ -4,6 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.Rates;
+import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.RemoteMembers;
+import io.relais.broker.routing.Route;
+import io.relais.broker.routing.Router;
+import io.relais.broker.routing.SharedGroup;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Bus;
 import io.relais.protocol.SubscriptionFilter;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Subscription;
 import io.relais.protocol.Property;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
 import io.relais.broker.rate.Rates;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 

@@ -8,6 +8,7 @@ import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
+import io.relais.broker.routing.Distributor;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.view.ClientState;

@@ -1,5 +1,9 @@
 package io.relais.broker;
 
+import io.relais.broker.routing.ChosenMembers;
+import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.Route;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.cluster.Lane;
 import io.relais.storage.Command;

@@ -1,6 +1,11 @@
 package io.relais.broker;
 
 import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.Route;
+import io.relais.broker.routing.SharedGroup;
+import io.relais.broker.routing.SubscriptionList;
+import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.view.ClientSubscriptions;
 import io.relais.broker.view.FilterState;
 import io.relais.broker.view.Page;

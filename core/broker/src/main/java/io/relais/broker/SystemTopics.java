@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.NodeCounters;
+import io.relais.broker.routing.Distributor;
 import io.relais.cluster.Store;
 import io.relais.protocol.Topics;
 import io.relais.storage.Message;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.count.Counter;
+import io.relais.broker.routing.Subscription;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;

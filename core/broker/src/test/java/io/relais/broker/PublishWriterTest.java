@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;

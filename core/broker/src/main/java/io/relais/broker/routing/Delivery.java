@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
 import io.netty.buffer.ByteBuf;
 import io.relais.broker.count.Counter;

@@ -1,7 +1,11 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
-import io.relais.broker.Route.Refusal;
+import io.relais.broker.AckLevel;
+import io.relais.broker.AckRule;
+import io.relais.broker.MessageCopier;
+import io.relais.broker.Tap;
 import io.relais.broker.count.TopicMeter;
+import io.relais.broker.routing.Route.Refusal;
 import io.relais.broker.trace.Watch;
 import io.relais.broker.trace.Watches;
 import io.relais.protocol.DelayedTopic;

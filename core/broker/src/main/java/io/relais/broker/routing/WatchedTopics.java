@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
+import io.relais.broker.Tap;
 import io.relais.broker.trace.Watch;
 import io.relais.storage.Message;
 

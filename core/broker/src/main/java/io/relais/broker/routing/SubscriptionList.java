@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
 import java.util.Arrays;
 

@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
+import io.relais.broker.SharedPolicy;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,12 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.relais.broker.RemoteNode;
+import io.relais.broker.SharedPolicy;
 import io.relais.broker.count.Drops;
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
 /// What happened to a message for one session. If it was dropped, the reason has already been
 /// counted.

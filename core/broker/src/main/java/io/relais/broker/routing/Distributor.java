@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.routing;
 
+import io.relais.broker.Tap;
 import io.relais.broker.count.TopicMeter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.routing;
+
+import org.jspecify.annotations.NullMarked;
