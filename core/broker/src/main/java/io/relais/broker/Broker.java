@@ -15,6 +15,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.count.Drops;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerCounters;

@@ -2,6 +2,9 @@ package io.relais.broker;
 
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.PauseReason;
+import io.relais.broker.forwarding.AppliedMessages;
+import io.relais.broker.forwarding.Crossings;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;

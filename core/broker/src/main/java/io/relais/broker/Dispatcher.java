@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.RemoteMembers;

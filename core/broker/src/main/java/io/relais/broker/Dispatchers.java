@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.SubscriptionTree;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.forwarding.Barrier;
 import io.relais.broker.loop.Loop;
 import io.relais.cluster.Store;
 import java.util.function.BooleanSupplier;

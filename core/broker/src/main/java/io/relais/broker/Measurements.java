@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.TopicMeter;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.NodeCounters;

@@ -1,5 +1,7 @@
 package io.relais.broker;
 
+import io.relais.broker.forwarding.AppliedMessages;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.DeliveryOutcome;

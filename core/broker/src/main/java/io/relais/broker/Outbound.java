@@ -5,6 +5,7 @@ import io.relais.broker.Window.Sent;
 import io.relais.broker.Window.State;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.Outbox;

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;

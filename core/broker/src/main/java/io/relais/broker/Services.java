@@ -2,6 +2,8 @@ package io.relais.broker;
 
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
+import io.relais.broker.forwarding.AppliedMessages;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.trace.Watches;

@@ -6,6 +6,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceFacts;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.routing.Distributor;

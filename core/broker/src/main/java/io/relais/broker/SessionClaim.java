@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.count.Counter;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.cluster.Store;
 import io.relais.protocol.Packet;

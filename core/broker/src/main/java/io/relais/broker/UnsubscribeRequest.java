@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;

@@ -9,6 +9,8 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drops;
+import io.relais.broker.forwarding.AppliedMessages;
+import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.FlappingLimits;

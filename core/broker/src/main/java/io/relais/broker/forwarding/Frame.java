@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.forwarding;
 
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;

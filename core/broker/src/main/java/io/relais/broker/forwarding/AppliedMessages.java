@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.forwarding;
 
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;

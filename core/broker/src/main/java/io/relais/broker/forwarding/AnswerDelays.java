@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.forwarding;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.forwarding;
 
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Message;

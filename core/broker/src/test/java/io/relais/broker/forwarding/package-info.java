@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.forwarding;
+
+import org.jspecify.annotations.NullMarked;
