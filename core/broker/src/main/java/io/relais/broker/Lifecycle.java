@@ -7,6 +7,8 @@ import io.relais.broker.access.Client;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
+import io.relais.broker.events.ClientEvents;
+import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.listener.RefusalLog;

@@ -8,6 +8,7 @@ import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.ConnectionTrace;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
+import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.loop.Loop;

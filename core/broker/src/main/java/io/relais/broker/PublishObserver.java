@@ -5,6 +5,7 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.events.ClientEvents;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.PublishTracing;

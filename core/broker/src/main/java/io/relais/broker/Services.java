@@ -2,6 +2,9 @@ package io.relais.broker;
 
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Policy;
+import io.relais.broker.events.ClientEvents;
+import io.relais.broker.events.ConnectionReports;
+import io.relais.broker.events.SystemTopics;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.rate.Rates;

@@ -7,6 +7,8 @@ import io.relais.broker.access.Policy;
 import io.relais.broker.client.LongNames;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
+import io.relais.broker.events.ClientEvents;
+import io.relais.broker.events.SystemTopics;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.Subscription;

@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.events;
 
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Client;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;

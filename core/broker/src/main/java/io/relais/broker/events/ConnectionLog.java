@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.events;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
