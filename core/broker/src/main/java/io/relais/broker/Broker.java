@@ -28,6 +28,7 @@ import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.listener.Sockets;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.NodeCounters;
+import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.rate.Flapping;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.Distributor;

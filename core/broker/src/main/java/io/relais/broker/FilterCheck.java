@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Client;
+import io.relais.broker.outbound.ReplayStart;
 import io.relais.broker.rewrite.LiveRewrites;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.cluster.Store;

@@ -6,6 +6,8 @@ import io.relais.broker.loop.DirectMemory;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.Wheel;
+import io.relais.broker.outbound.Replays;
+import io.relais.broker.outbound.SlowSubscribers;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.PublishTracing;
 import io.relais.broker.routing.Router;

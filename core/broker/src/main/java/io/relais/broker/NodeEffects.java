@@ -7,6 +7,7 @@ import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.Entrusted;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Inflow;
+import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;

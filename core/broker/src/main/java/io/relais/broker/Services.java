@@ -7,6 +7,7 @@ import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.events.SystemTopics;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
+import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.trace.Watches;

@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.outbound.ReadRights;
 import io.relais.storage.StoredSubscription;
 import java.util.List;
 import java.util.concurrent.Future;

@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.loop.Loop;
+import io.relais.broker.outbound.Outbound;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
 import io.relais.broker.routing.SharedGroup;

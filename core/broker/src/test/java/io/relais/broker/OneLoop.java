@@ -13,6 +13,8 @@ import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.outbound.Dispatchers;
+import io.relais.broker.outbound.Outbound;
 import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.rate.RateSettings;
 import io.relais.broker.rate.Rates;

@@ -6,6 +6,7 @@ import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Policy.Verdict;
+import io.relais.broker.outbound.ReadRights;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;

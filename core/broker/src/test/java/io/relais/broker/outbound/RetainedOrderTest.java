@@ -1,8 +1,9 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.OneLoop;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.MalformedPacket;

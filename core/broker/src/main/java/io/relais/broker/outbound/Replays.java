@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
 import io.relais.broker.loop.Loop;
 import io.relais.storage.Command;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
 /// Limits the QoS 1 and 2 messages in flight to about what a client reads in half a second, or in
 /// twice its latency. SUBACK and PINGRESP cannot overtake what was written before, so more messages

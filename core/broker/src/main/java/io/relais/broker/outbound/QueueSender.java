@@ -1,12 +1,13 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
-import io.relais.broker.Window.Sent;
-import io.relais.broker.Window.State;
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.loop.ReadingTurns;
+import io.relais.broker.outbound.Window.Sent;
+import io.relais.broker.outbound.Window.State;
 import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.protocol.PacketType;
 import io.relais.storage.Command;

@@ -1,9 +1,9 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
-import io.relais.broker.Window.Sent;
-import io.relais.broker.Window.State;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.outbound.Window.Sent;
+import io.relais.broker.outbound.Window.State;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.ProtocolVersion;

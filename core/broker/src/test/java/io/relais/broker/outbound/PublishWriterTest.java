@@ -1,7 +1,8 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.OneLoop;
 import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;

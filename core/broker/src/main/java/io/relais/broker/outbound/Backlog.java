@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;

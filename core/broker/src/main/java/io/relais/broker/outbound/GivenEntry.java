@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.SubscriptionFilter;

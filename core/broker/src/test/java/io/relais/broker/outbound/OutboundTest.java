@@ -1,8 +1,9 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.broker.OneLoop;
 import io.relais.broker.count.Counter;
 import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.broker.routing.Subscription;

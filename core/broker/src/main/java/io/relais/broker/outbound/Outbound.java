@@ -1,14 +1,15 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
-import io.relais.broker.Backlog.Waiting;
-import io.relais.broker.Window.Sent;
-import io.relais.broker.Window.State;
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.outbound.Backlog.Waiting;
+import io.relais.broker.outbound.Window.Sent;
+import io.relais.broker.outbound.Window.State;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.broker.routing.Distributor;

@@ -1,10 +1,10 @@
-package io.relais.broker;
+package io.relais.broker.outbound;
 
-import io.relais.broker.Window.Sent;
-import io.relais.broker.Window.State;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.outbound.Window.Sent;
+import io.relais.broker.outbound.Window.State;
 import io.relais.broker.view.InFlight;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

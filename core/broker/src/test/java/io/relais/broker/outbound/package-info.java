@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.outbound;
+
+import org.jspecify.annotations.NullMarked;
