@@ -1,8 +1,9 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.OneLoop;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketDecoder;

@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
+import io.relais.broker.AckLevel;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Route;

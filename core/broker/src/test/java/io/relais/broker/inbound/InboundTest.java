@@ -1,9 +1,11 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.broker.FakeConnection;
+import io.relais.broker.OneLoop;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.PauseReason;

@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
+import io.relais.broker.AckLevel;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.client.SessionStatus;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.PauseReason;

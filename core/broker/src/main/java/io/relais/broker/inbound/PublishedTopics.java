@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.client.LongNames;
 import io.relais.broker.client.SessionStatus;

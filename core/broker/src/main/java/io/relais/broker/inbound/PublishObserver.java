@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
+import io.relais.broker.MessageCopier;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;

@@ -1,6 +1,7 @@
-package io.relais.broker;
+package io.relais.broker.inbound;
 
-import io.relais.broker.PublishAcks.Owed;
+import io.relais.broker.AckLevel;
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Interception;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.ConnectionControl;
@@ -9,6 +10,7 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.inbound.PublishAcks.Owed;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.inbound;
+
+import org.jspecify.annotations.NullMarked;
