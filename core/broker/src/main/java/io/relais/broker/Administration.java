@@ -7,6 +7,8 @@ import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.rate.Flapping;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.session.Directory;
+import io.relais.broker.session.Services;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Command;

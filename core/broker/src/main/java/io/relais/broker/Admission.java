@@ -15,6 +15,8 @@ import io.relais.broker.listener.Peer;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.PublishTracing;
+import io.relais.broker.session.LiveRules;
+import io.relais.broker.session.Session;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;

@@ -2,6 +2,9 @@ package io.relais.broker;
 
 import io.relais.broker.access.Client;
 import io.relais.broker.device.Traffic;
+import io.relais.broker.session.Directory;
+import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionConnection;
 import io.relais.broker.view.ClientQuery;
 import io.relais.broker.view.ClientState;
 import io.relais.broker.view.InFlight;

@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Wheel;
+import io.relais.broker.session.SessionConnection;
 import io.relais.protocol.ReasonCode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

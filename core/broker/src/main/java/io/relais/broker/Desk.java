@@ -1,6 +1,8 @@
 package io.relais.broker;
 
 import io.relais.broker.loop.Loop;
+import io.relais.broker.session.Directory;
+import io.relais.broker.session.Session;
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
 import io.relais.storage.Command;

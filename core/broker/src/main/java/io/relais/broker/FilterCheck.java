@@ -4,6 +4,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.outbound.ReplayStart;
 import io.relais.broker.rewrite.LiveRewrites;
 import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.session.ConfiguredQueues;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;

@@ -13,6 +13,8 @@ import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionConnection;
 import io.relais.broker.trace.Timeline;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;

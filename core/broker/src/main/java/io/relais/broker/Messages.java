@@ -8,6 +8,7 @@ import io.relais.broker.routing.DeliveryOutcome;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.session.Session;
 import io.relais.cluster.Store;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.PacketDecoder;

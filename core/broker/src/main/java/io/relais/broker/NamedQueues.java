@@ -5,6 +5,7 @@ import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.RemoteMembers;
 import io.relais.broker.routing.SharedGroup;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.session.ConfiguredQueues;
 import io.relais.cluster.Store;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;

@@ -9,6 +9,8 @@ import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Inflow;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.session.Directory;
+import io.relais.broker.session.Session;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;

@@ -14,6 +14,8 @@ import io.relais.broker.listener.Peer;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.session.LiveRules;
+import io.relais.broker.session.Session;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;

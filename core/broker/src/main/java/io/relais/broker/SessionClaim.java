@@ -3,6 +3,8 @@ package io.relais.broker;
 import io.relais.broker.count.Counter;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.session.Directory;
+import io.relais.broker.session.Session;
 import io.relais.cluster.Store;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;

@@ -7,6 +7,8 @@ import io.relais.broker.routing.Route;
 import io.relais.broker.routing.SharedGroup;
 import io.relais.broker.routing.SubscriptionList;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.session.Directory;
+import io.relais.broker.session.Session;
 import io.relais.broker.view.ClientSubscriptions;
 import io.relais.broker.view.FilterState;
 import io.relais.broker.view.Page;

@@ -10,6 +10,7 @@ import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Route;
 import io.relais.broker.routing.Router;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.session.Directory;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.session;
 
 import io.relais.broker.forwarding.Barrier;
 import io.relais.broker.loop.Loop;

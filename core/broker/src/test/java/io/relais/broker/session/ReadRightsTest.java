@@ -1,7 +1,8 @@
-package io.relais.broker;
+package io.relais.broker.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.OneLoop;
 import io.relais.broker.access.BackgroundCheck;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;

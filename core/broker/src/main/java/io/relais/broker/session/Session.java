@@ -1,5 +1,7 @@
-package io.relais.broker;
+package io.relais.broker.session;
 
+import io.relais.broker.AckLevel;
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Client;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;

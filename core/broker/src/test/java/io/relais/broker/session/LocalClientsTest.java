@@ -1,7 +1,8 @@
-package io.relais.broker;
+package io.relais.broker.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.OneLoop;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 

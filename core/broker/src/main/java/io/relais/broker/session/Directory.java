@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.session;
 
 import io.relais.cluster.Store;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.session;
 
 import java.util.LinkedHashSet;
 import java.util.function.Consumer;

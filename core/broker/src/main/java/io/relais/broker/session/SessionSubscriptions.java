@@ -1,7 +1,8 @@
-package io.relais.broker;
+package io.relais.broker.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.LongNames;

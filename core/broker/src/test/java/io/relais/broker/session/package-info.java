@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.broker.session;
+
+import org.jspecify.annotations.NullMarked;
