@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.connection.LoopParts;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.session.Directory;
 import io.relais.broker.session.Session;

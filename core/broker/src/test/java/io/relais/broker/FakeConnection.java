@@ -9,6 +9,7 @@ import io.relais.broker.access.Client;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.ConnectionTrace;
 import io.relais.broker.client.PauseReason;
+import io.relais.broker.connection.LoopParts;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.trace.Watches;
 import io.relais.protocol.MalformedPacket;

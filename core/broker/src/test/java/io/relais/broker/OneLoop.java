@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.SessionStatus;
+import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Drops;
 import io.relais.broker.forwarding.AppliedMessages;

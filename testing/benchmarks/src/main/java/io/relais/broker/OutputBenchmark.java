@@ -2,6 +2,7 @@ package io.relais.broker;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Drops;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;

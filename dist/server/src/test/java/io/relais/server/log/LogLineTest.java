@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 class LogLineTest {
-  private final Logger logger = new LoggerContext().getLogger("io.relais.broker.Connection");
+  private final Logger logger =
+      new LoggerContext().getLogger("io.relais.broker.connection.Connection");
 
   @Test
   void an_event_is_one_line_even_if_a_client_chose_its_text() {
@@ -46,13 +47,15 @@ class LogLineTest {
     assertThat(root.getAppender("stderr")).isNotNull();
 
     follow("log.level=warn", "log.levels.mqtt=debug");
-    assertThat(LoggerFactory.getLogger("io.relais.broker.Opening").isDebugEnabled()).isTrue();
+    assertThat(LoggerFactory.getLogger("io.relais.broker.connection.Opening").isDebugEnabled())
+        .isTrue();
     assertThat(LoggerFactory.getLogger("io.relais.broker.access.Passwords").isInfoEnabled())
         .isFalse();
 
     assertThat(root.getLevel()).isEqualTo(Level.WARN);
     follow();
-    assertThat(LoggerFactory.getLogger("io.relais.broker.Opening").isDebugEnabled()).isFalse();
+    assertThat(LoggerFactory.getLogger("io.relais.broker.connection.Opening").isDebugEnabled())
+        .isFalse();
     assertThat(root.getLevel()).isEqualTo(Level.INFO);
   }
 

@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
+import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
 import io.relais.broker.access.Interception;

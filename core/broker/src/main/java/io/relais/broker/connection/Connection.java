@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -8,11 +8,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.relais.broker.Lifecycle.Phase;
+import io.relais.broker.AckLevel;
+import io.relais.broker.BrokerSettings;
+import io.relais.broker.OpenListener;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.broker.client.ConnectionTrace;
 import io.relais.broker.client.PauseReason;
+import io.relais.broker.connection.Lifecycle.Phase;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Cause;
 import io.relais.broker.listener.Peer;

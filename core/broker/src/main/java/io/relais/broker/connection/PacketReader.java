@@ -1,9 +1,9 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.relais.broker.Lifecycle.Phase;
 import io.relais.broker.client.PauseReason;
+import io.relais.broker.connection.Lifecycle.Phase;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.BufferPool;
 import io.relais.broker.loop.Loop;

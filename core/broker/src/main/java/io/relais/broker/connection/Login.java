@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
 import io.relais.broker.access.Answer;
 import io.relais.broker.access.Authentication;

@@ -1,5 +1,6 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
+import io.relais.broker.NodeSettings;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.loop.BufferPool;
 import io.relais.broker.loop.DirectMemory;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.relais.broker.access.HeldMemory;

@@ -1,7 +1,8 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.relais.broker.MaintenanceReasonCodes;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.Client;
 import io.relais.broker.client.PauseReason;

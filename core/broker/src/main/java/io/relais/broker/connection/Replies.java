@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.connection;
 
 import io.relais.broker.client.ConnectionTrace;
 import io.relais.broker.loop.Outbox;
