@@ -9,6 +9,7 @@ import io.relais.broker.access.Interception;
 import io.relais.broker.access.NamedPolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
+import io.relais.broker.administration.Desk;
 import io.relais.broker.connection.Connection;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.rate.Flapping;

@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Client;
+import io.relais.broker.administration.Desk;
 import io.relais.broker.device.Traffic;
 import io.relais.broker.session.Directory;
 import io.relais.broker.session.Session;

@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.administration.Desk;
 import io.relais.broker.device.DeviceFacts;
 import java.util.HashMap;
 import java.util.List;

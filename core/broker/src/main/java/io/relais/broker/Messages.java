@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.administration.Desk;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;

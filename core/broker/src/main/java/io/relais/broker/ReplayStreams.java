@@ -1,5 +1,6 @@
 package io.relais.broker;
 
+import io.relais.broker.administration.Desk;
 import io.relais.broker.loop.Loop;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.Store;

@@ -1,4 +1,4 @@
-package io.relais.broker;
+package io.relais.broker.administration;
 
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.loop.Loop;
