@@ -62,7 +62,8 @@ final class Build {
         upstream.addAll(update(maven.moduleOf(entry), entry.endsWith("test-classes")).files());
       }
     }
-    var set = new SourceSet(folder, output(module, isTest), withoutPoms(dependencies), upstream);
+    List<Path> folders = List.of(folder, folder.resolveSibling("compat"));
+    var set = new SourceSet(folders, output(module, isTest), withoutPoms(dependencies), upstream);
     int count = set.update().size();
     if (count > 0) {
       System.err.printf(

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Keeps the classes of one folder of sources as a clean build would make them. A file is compiled
-/// again if its text has changed, or a declaration that it can reach.
+/// Keeps the classes of some folders of sources as a clean build would make them. A file is
+/// compiled again if its text has changed, or a declaration that it can reach.
 ///
 /// Owner: the holder of the build's lock.
 final class SourceSet {
@@ -34,15 +34,18 @@ final class SourceSet {
 
   /// @param libraries jars, which never change, and the outputs of other sets
   /// @param upstream the [#files] of those sets
-  SourceSet(Path folder, Path output, List<Path> libraries, Collection<CompiledFile> upstream)
+  SourceSet(
+      List<Path> folders, Path output, List<Path> libraries, Collection<CompiledFile> upstream)
       throws IOException {
     this.output = Files.createDirectories(output);
     this.index = Path.of(output + ".index");
     this.classPath = Stream.concat(Stream.of(output), libraries.stream()).toList();
     this.upstream = upstream;
     this.header = FORMAT + " " + Runtime.version() + " " + classPath;
-    for (Path source : find(folder, name -> name.endsWith(".java") && !name.startsWith("."))) {
-      sources.put(source, Files.readAllBytes(source));
+    for (Path folder : folders) {
+      for (Path source : find(folder, name -> name.endsWith(".java") && !name.startsWith("."))) {
+        sources.put(source, Files.readAllBytes(source));
+      }
     }
     readIndex();
   }

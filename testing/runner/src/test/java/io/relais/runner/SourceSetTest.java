@@ -66,7 +66,8 @@ class SourceSetTest {
     build();
     write("lib/A", "class A { static final int X = 2; }");
 
-    new SourceSet(root.resolve("lib"), root.resolve("out/lib"), List.of(), List.of()).update();
+    new SourceSet(List.of(root.resolve("lib")), root.resolve("out/lib"), List.of(), List.of())
+        .update();
 
     assertThat(build()).containsExactly("B");
   }
@@ -186,11 +187,12 @@ class SourceSetTest {
   }
 
   private List<Path> buildInto(Path output) throws IOException, BuildFailure {
-    var lib = new SourceSet(root.resolve("lib"), output.resolve("lib"), List.of(), List.of());
+    var lib =
+        new SourceSet(List.of(root.resolve("lib")), output.resolve("lib"), List.of(), List.of());
     List<Path> compiled = new ArrayList<>(lib.update());
     compiled.addAll(
         new SourceSet(
-                root.resolve("app"),
+                List.of(root.resolve("app")),
                 output.resolve("app"),
                 List.of(output.resolve("lib")),
                 lib.files())
