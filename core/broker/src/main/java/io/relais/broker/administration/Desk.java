@@ -20,16 +20,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
-/// Passes questions of operators to the applier or to the loops of sessions. Answers arrive on the
-/// thread of the desk or on a loop, so code that continues there must not wait.
+/// Runs administrative requests on the applier or on the sessions' loops. The futures complete on
+/// this executor's thread or on a loop, so their callbacks must not block.
 ///
-/// Owner: the broker. Any thread may ask.
+/// Owner: the broker. Any thread may submit requests.
 public final class Desk implements AutoCloseable {
   private final Directory directory;
   private final List<LoopParts> loops;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("relais-desk").factory());
-  private final Lane lane; // used on the thread of the desk only
+  private final Lane lane; // used only on this executor's thread
 
   public Desk(Store store, Directory directory, List<LoopParts> loops) {
     this.directory = directory;
@@ -41,7 +41,7 @@ public final class Desk implements AutoCloseable {
     try {
       thread.execute(task);
     } catch (RejectedExecutionException e) {
-      // Callers that wait for an answer notice the end when their connection closes.
+      // Callers that wait for a response notice the shutdown when their connection closes.
       throw new IllegalStateException("The broker ends", e);
     }
   }
@@ -56,7 +56,7 @@ public final class Desk implements AutoCloseable {
     return answer;
   }
 
-  /// Reads the state. In a cluster, commands without an outcome may not be in it yet.
+  /// Queries the state. In a cluster, the result may not reflect commands that are still pending.
   public <T> CompletableFuture<T> askState(Function<KeptState, T> question) {
     var answer = new CompletableFuture<T>();
     execute(
@@ -82,8 +82,7 @@ public final class Desk implements AutoCloseable {
         });
   }
 
-  /// Asks the sessions of these clients, each on its loop. Clients that are not connected are left
-  /// out.
+  /// Queries the sessions of these clients, each on its loop. Disconnected clients are omitted.
   public <T> CompletableFuture<Map<String, T>> askSessions(
       List<String> clientIds, Function<Session, T> question) {
     Map<Loop, List<Session>> byLoop = new HashMap<>();
@@ -119,7 +118,7 @@ public final class Desk implements AutoCloseable {
     return all;
   }
 
-  /// Asks every loop for a list, and joins the lists.
+  /// Runs a query on every loop and concatenates the results.
   public <T> CompletableFuture<List<T>> askLoops(Function<LoopParts, List<T>> question) {
     CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());
     for (LoopParts parts : loops) {

@@ -1,5 +1,5 @@
-/// Runs the requests of operators on the event loops and on the store. The operations themselves,
-/// such as `Clients` and `Messages`, are promised types and therefore in `io.relais.broker`.
+/// Runs operators' requests on the event loops and on the store. The operations themselves, such as
+/// `Clients` and `Messages`, are stable public API and therefore in `io.relais.broker`.
 ///
 /// This package is internal. It may use `connection`, `session` and `loop`.
 @NullMarked

@@ -35,7 +35,7 @@ public interface ConnectionControl {
 
   void resume(PauseReason reason);
 
-  /// Ends the connection if the client's input has ended, and all of it is answered.
+  /// Ends the connection if the client's input has ended and all responses have been sent.
   void endIfHandled();
 
   /// Ends the connection. An MQTT 5 client is told why.
@@ -44,7 +44,7 @@ public interface ConnectionControl {
   /// Ends the connection of a 3.x client, which cannot be told that its message was refused.
   void closeRefused(ReasonCode reason, String why);
 
-  /// Ends the connection without an answer to what nobody could decide, so that the client tries
-  /// again.
+  /// Ends the connection without responding to a request that could be neither allowed nor denied,
+  /// so that the client retries.
   void closeUndecided(String why);
 }

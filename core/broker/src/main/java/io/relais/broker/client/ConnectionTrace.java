@@ -101,8 +101,8 @@ public final class ConnectionTrace {
     }
   }
 
-  /// Releases what belongs to CONNECT, because a running login check may still refer to this
-  /// connection.
+  /// Releases the user name from CONNECT, because a running login check may still hold a reference
+  /// to this connection.
   public void close() {
     claimedName = null;
   }

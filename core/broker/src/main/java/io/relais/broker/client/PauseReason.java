@@ -2,8 +2,8 @@ package io.relais.broker.client;
 
 /// Why the broker has stopped reading from a connection. There can be several reasons at once.
 public enum PauseReason {
-  /// Waiting for an answer to CONNECT, SUBSCRIBE or UNSUBSCRIBE: from the store, the login check or
-  /// the access rules.
+  /// Waiting for the store, the login check or the access rules to process a CONNECT, SUBSCRIBE or
+  /// UNSUBSCRIBE.
   ANSWER,
   /// Waiting for a policy or an interceptor to decide about a message.
   POLICY,
@@ -15,7 +15,7 @@ public enum PauseReason {
   WRITE,
   /// The store or another loop cannot keep up.
   RELIEF,
-  /// The client does not read the answers to its packets.
+  /// The client does not read the responses to its packets.
   OUTPUT,
   /// The client exceeds its rate limits.
   RATE;

@@ -8,8 +8,8 @@ import io.relais.broker.loop.Loop;
 import io.relais.broker.tenant.Tenant;
 import org.jspecify.annotations.Nullable;
 
-/// What all parts of a `Session` must know about it: whose it is, what the client may do, and
-/// whether it is open. Only the session changes it.
+/// The state shared by all parts of a `Session`: the client's identity and permissions, and whether
+/// the session is open. Only the session changes this state.
 ///
 /// Owner: the session's loop. Any thread may read the final fields and the user name.
 public final class SessionStatus {
@@ -78,18 +78,18 @@ public final class SessionStatus {
     return policy;
   }
 
-  /// The part of [#policy] that always answers at once.
+  /// The part of [#policy] that always decides synchronously.
   public Policy rulesAlone() {
     return parts.rules();
   }
 
-  /// The rest of it.
+  /// The parts of [#policy] other than [#rulesAlone].
   public Policy otherPolicies() {
     return parts.others();
   }
 
-  /// Increases when the access rules or the client's name change. Earlier answers of the policy are
-  /// then out of date.
+  /// Increases when the access rules or the client's name change, which invalidates earlier policy
+  /// decisions.
   public int policyVersion() {
     return policyVersion;
   }

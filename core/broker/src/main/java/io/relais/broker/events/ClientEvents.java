@@ -129,7 +129,7 @@ public final class ClientEvents {
     return text(json.append(",\"filter\":"), seen).append(",\"qos\":").append(subscription.qos());
   }
 
-  /// A tenant gets the events of its clients too, with the names that they use.
+  /// Publishes an event. The client's tenant also gets a copy, without the tenant prefix in names.
   private void announce(
       Topic topic,
       Loop loop,
@@ -179,7 +179,7 @@ public final class ClientEvents {
     try {
       loop.eventLoop().execute(() -> publish(topic, loop, payload));
     } catch (RejectedExecutionException e) {
-      onTheWay.decrementAndGet(); // the loops end one after the other, and nobody is left to tell
+      onTheWay.decrementAndGet(); // the loops are stopping one by one; no subscribers remain
     }
   }
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs connects and disconnects (`log.connections`). It uses mosquitto's words, for which people
-/// have filters.
+/// Logs connects and disconnects (`log.connections`) in mosquitto's wording, so that existing log
+/// filters work.
 ///
 /// Owner: any thread. `relais-connections` writes the lines, because the log can block. Limits:
 /// [#WAITING_MAX] lines. The log says how many more were left out.

@@ -11,8 +11,7 @@ import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the logs, the subscribers of `$events` and the watch for flapping that clients come and
-/// go.
+/// Reports connects and disconnects to the logs, `$events` subscribers and the flapping detector.
 ///
 /// Owner: any loop.
 public final class ConnectionReports {

@@ -7,8 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Finds the nodes for whose answers the [Barrier] has to wait, although the other nodes have
-/// answered.
+/// Detects slow nodes, which keep the [Barrier] waiting after all other nodes have responded.
 ///
 /// Owner: the lock of the barrier.
 final class AnswerDelays {

@@ -30,7 +30,7 @@ public final class AppliedMessages {
   private Map<Loop, List<Runnable>> afterwards = new HashMap<>();
   private long bytes;
 
-  /// @param distributor that of the first loop
+  /// @param distributor the first loop's distributor
   public AppliedMessages(Distributor distributor, Inflow inflow) {
     this.distributor = distributor;
     this.inflow = inflow;
@@ -38,10 +38,10 @@ public final class AppliedMessages {
 
   /// Sends a message of this node through the log of the cluster.
   ///
-  /// @param send delivers it on this node, unless the store refuses it
-  /// @param stored gets the answer of the store, on the loop
-  /// @param passed runs on the loop when a message that it sends directly can no longer overtake
-  ///   this one
+  /// @param send delivers the message on this node, unless the store refuses it
+  /// @param stored receives the store's response, on the loop
+  /// @param passed runs on the loop once messages that the loop sends directly can no longer
+  ///   overtake this message
   public void append(
       Loop loop,
       Command.Append command,
@@ -49,7 +49,7 @@ public final class AppliedMessages {
       Consumer<Distributor> send,
       Consumer<Outcome> stored,
       Runnable passed) {
-    // The delivery and the answer reach the loop in either order.
+    // The delivery and the store's response reach the loop in either order.
     int[] missing = {2};
     Runnable one =
         () -> {

@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the messages that arrive on the links of other nodes to the loops.
+/// Receives messages from the links to other nodes and passes them to the loops.
 ///
-/// Owner: the links, each for its own node. Limits: while the [Inflow] is full, they are not read.
+/// Owner: the links, each for its own node. Limits: links are not read while the [Inflow] is full.
 final class Arrivals {
   private final List<Distributor> distributors;
   private final List<Crossings> crossings; // by loop
@@ -33,8 +33,8 @@ final class Arrivals {
     this.bus = bus;
   }
 
-  /// Holds up a link until the messages of the log up to a position are delivered, for a second at
-  /// most. A node that is further behind does not wait again until it has caught up.
+  /// Blocks a link for up to one second, until the log's messages up to `position` are delivered.
+  /// If this node lags further behind, it does not block again until it has caught up.
   void awaitLog(RemoteNode from, long position) {
     if (position > from.awaited && barrier.applied() >= from.awaited) {
       from.awaited = position;
@@ -66,7 +66,8 @@ final class Arrivals {
     }
   }
 
-  /// The first loop routes them, so they stay in order with the [AppliedMessages].
+  /// Routes forwarded QoS 1 messages on the first loop, to keep them in order with
+  /// [AppliedMessages].
   void onCrossing(RemoteNode from, byte[] frame) {
     Distributor to = distributors.getFirst();
     long stamp = from.answeredStamp;
@@ -85,7 +86,8 @@ final class Arrivals {
       to.distributeFromNode(begin(frame, reader, to), true);
       to.delivery().end();
     }
-    // After the turn, so that nothing that follows the acknowledgement can overtake them.
+    // Confirm after the turn, so that nothing sent after the acknowledgement overtakes these
+    // messages.
     byte[] crossed = Frame.CROSSED.begin().variable(loop).u8(turn).copy();
     to.loop().eventLoop().execute(() -> bus.send(from.name, crossed, false));
   }

@@ -16,15 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Hides from clients that news takes time to travel between nodes. Before it answers a client, a
-/// node can send a request to all other nodes and wait for their answers: [#announce], [#catchUp]
-/// and [#takeOver]. Links keep the order of frames, so an answer proves that earlier frames have
-/// arrived, in both directions.
+/// Hides the propagation delay between nodes from clients. Before responding to a client, a node
+/// can send a request to all other nodes and wait for their responses: [#announce], [#catchUp] and
+/// [#takeOver]. Links preserve frame order, so a response proves that earlier frames have arrived,
+/// in both directions.
 ///
-/// Each answer is also a *lease*: the answering node promises that for half a second it confirms no
-/// subscription that the asking node does not know. While a node has leases from all others, it
-/// [#knowsAllSubscribers], and messages for transient subscribers need no log. A node that does not
-/// answer has lost its lease after a second, so nobody has to wait longer for it.
+/// Each response also grants a *lease*: for half a second, the responding node confirms no
+/// subscription that is unknown to the requesting node. While a node holds leases from all others,
+/// it [#knowsAllSubscribers], and messages for transient subscribers can bypass the log. An
+/// unresponsive node has lost its lease after one second, so no request has to wait longer for it.
 ///
 /// Owner: its lock. Any thread may call it. The message path only calls [#knowsAllSubscribers] and
 /// [#applied], which take no lock. Limits: a request is kept for a few seconds, and a connection
@@ -33,25 +33,24 @@ public final class Barrier {
   /// How often [#tick] must be called.
   static final long TICK_MILLIS = 100;
 
-  /// Counted by the node that has the lease, from when it sent its request.
+  /// The lease duration as measured by the holder, from when it sent its request.
   private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// The same lease, counted by the node that gave it. It is longer, because clocks differ in
-  /// speed.
+  /// The lease duration as measured by the granting node. It is longer to allow for clock drift.
   static final long PROMISE_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// An old connection first handles what its client has sent. That can take longer, although its
-  /// node answers.
+  /// The takeover timeout is longer, because the old connection first handles its pending input.
+  /// This can be slow even on a responsive node.
   private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// What this node does before it answers another one. Any thread calls these methods, and any
-  /// thread may run `then`.
+  /// The work that this node does before responding to another node. Any thread may call these
+  /// methods or run `then`.
   public interface Duties {
-    /// Sends on and stores everything that clients have sent to this node so far.
+    /// Forwards and stores everything that clients have sent to this node so far.
     void flush(Runnable then);
 
     /// Ends the connection of a client, if it has its session on this node.
@@ -70,28 +69,28 @@ public final class Barrier {
     }
   }
 
-  /// What is valid only as long as one link is open.
+  /// State that is valid only while one link stays open.
   private static final class Link {
     long openedNanos;
     long leaseEndNanos;
     @Nullable Answer early; // becomes a lease when this node has applied its position
     List<Long> catchingUp = new ArrayList<>(); // requests that wait for the next flush
     boolean flushing;
-    long flushNanos; // when it began
+    long flushNanos; // when the flush began
   }
 
   /// @param stamp the time of the request, which also identifies it
   /// @param position the last command that the other node had applied
   private record Answer(long stamp, long position) {}
 
-  /// A request that waits for answers.
+  /// A request that is waiting for responses.
   private static final class Request {
     final long stamp;
     final Frame kind;
     final Runnable then;
     final List<Other> missing = new ArrayList<>(2);
     long position; // that this node must apply before it continues
-    long progressNanos; // when it was sent, or last answered
+    long progressNanos; // time of the request, or of its latest response
 
     Request(long stamp, Frame kind, Runnable then) {
       this.stamp = stamp;
@@ -135,8 +134,8 @@ public final class Barrier {
     return now() < knowsAllUntilNanos;
   }
 
-  /// Whether a request of this node is younger than a lease. What follows its answer on a link
-  /// cannot be older. Takes no lock.
+  /// Whether this node sent the request with this stamp less than a lease duration ago. Frames that
+  /// follow the response on a link cannot be older than the request. Takes no lock.
   boolean isRecent(long stamp) {
     useLease();
     return now() - stamp < LEASE_NANOS;
@@ -152,7 +151,7 @@ public final class Barrier {
     return nanoTime.getAsLong() - startNanos;
   }
 
-  // ---- asking. `then` runs with the lock, so it must only pass a task to a loop.
+  // ---- requests. `then` runs with the lock held, so it must only pass a task to a loop.
 
   /// Waits until each other node knows the subscriptions of this one, or has lost its lease.
   ///
@@ -200,13 +199,12 @@ public final class Barrier {
     }
   }
 
-  /// An earlier run of this node may have given a lease just before this one began.
+  /// Assumes that this node's previous process may have granted a lease just before the restart.
   private Other other(String name) {
     return others.computeIfAbsent(name, absent -> new Other(name, PATIENCE_NANOS - PROMISE_NANOS));
   }
 
-  /// A node that works asks for a new lease before the old one ends. Without a link, it may still
-  /// have one.
+  /// A healthy node renews its lease before expiry. A disconnected node may still hold a lease.
   private boolean waitsFor(Request request, Other other) {
     long silentNanos = now() - other.answeredNanos;
     return other.link != null
@@ -238,8 +236,8 @@ public final class Barrier {
     }
   }
 
-  /// A takeover waits for a client, which says nothing about its node. And every node is slow while
-  /// it starts.
+  /// Ignores takeovers, whose delay depends on the client rather than the node, and new links,
+  /// because every node is slow during startup.
   private void noteDelay(Request request, Other last) {
     Link link = last.link;
     if (request.kind != Frame.TAKE_OVER
@@ -295,8 +293,8 @@ public final class Barrier {
 
   // ---- time
 
-  /// Asks for new leases, and stops waiting for silent nodes. An idle node asks only when half of a
-  /// lease has passed.
+  /// Renews leases and stops waiting for unresponsive nodes. An idle node renews only after half of
+  /// the lease duration.
   synchronized void tick() {
     Set<String> members = bus.nodes();
     others
@@ -395,9 +393,9 @@ public final class Barrier {
     }
   }
 
-  // ---- answering
+  // ---- responses
 
-  /// One flush serves all requests that arrived during the one before.
+  /// One flush serves all requests that arrived during the previous flush.
   private void flush(Other other, Link link) {
     if (link.flushing || link.catchingUp.isEmpty()) {
       return;

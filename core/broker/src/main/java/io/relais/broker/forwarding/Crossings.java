@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The QoS 1 messages of one loop that cross the direct links, because only transient sessions want
-/// them. Each node gets one frame for a turn, and confirms it. What is not confirmed in time must
-/// take the log. By then the node would ignore the frame, see [RemoteNode#takes].
+/// Forwards one loop's QoS 1 messages over the direct links when only transient sessions subscribe
+/// to them. Each node gets one frame per turn and confirms it. Messages that are not confirmed in
+/// time must go through the log. By then the node would ignore the frame, see [RemoteNode#takes].
 ///
-/// Owner: the loop. Limits: [#BYTES_MAX] in [#TURNS_MAX] wait for their confirmation.
+/// Owner: the loop. Limits: [#BYTES_MAX] bytes in [#TURNS_MAX] turns may await confirmation.
 public final class Crossings {
   private static final Logger LOG = LoggerFactory.getLogger(Crossings.class);
 
@@ -30,9 +30,9 @@ public final class Crossings {
 
   private static final long LOOKS_EACH_MILLIS = 50;
 
-  /// Learns what became of a message. The calls have the order of the messages.
+  /// Receives the outcome of each forwarded message, in message order.
   public interface Sender {
-    /// @param isConfirmed whether all of its nodes have passed it to their subscribers
+    /// @param isConfirmed whether all target nodes have passed the message to their subscribers
     void onSettled(boolean isConfirmed);
   }
 
@@ -42,7 +42,7 @@ public final class Crossings {
   private static final class Turn {
     final long number;
     final List<Crossing> messages = new ArrayList<>();
-    final Map<String, RemoteSubscriber> missing = new HashMap<>(); // they have not confirmed it
+    final Map<String, RemoteSubscriber> missing = new HashMap<>(); // nodes yet to confirm
     long bytes;
     long sentNanos;
 
@@ -70,9 +70,9 @@ public final class Crossings {
   private final ArrayDeque<Turn> sent = new ArrayDeque<>(0);
   private final Map<RemoteSubscriber, ByteWriter> frames = new HashMap<>(); // of this turn
   private @Nullable Turn current;
-  private long number = System.nanoTime(); // an answer to an earlier process must not fit
+  private long number = System.nanoTime(); // must not match responses to an earlier process
   private long bytes;
-  private boolean hasFailed; // a node then ignores all frames that are still on their way
+  private boolean hasFailed; // after a timeout, the node ignores all frames still in flight
   private boolean looks;
 
   Crossings(Loop loop) {

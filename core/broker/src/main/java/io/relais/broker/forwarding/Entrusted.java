@@ -5,8 +5,8 @@ import io.relais.storage.Message;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Messages for members of shared groups on another node. They reach that node through the log, and
-/// are kept here until it has them. If it dies before, members on other nodes get them.
+/// Unconfirmed messages for shared group members on another node. They reach that node through the
+/// log and are kept until it confirms receipt. If it fails first, members on other nodes get them.
 ///
 /// Owner: any thread. Limits: [#BYTES_MAX]. If the node falls further behind, the oldest messages
 /// are forgotten here.
@@ -14,7 +14,7 @@ public final class Entrusted {
   private static final long BYTES_MAX = 16 << 20;
 
   /// @param position of the command that published the message. It is the same on all nodes
-  /// @param group a member of it gets the message
+  /// @param group the shared group of which one member gets the message
   public record Entry(long position, Message message, SubscriptionFilter group) {}
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
@@ -22,7 +22,7 @@ public final class Entrusted {
   private long reached; // the position up to which the node has all messages
   private boolean open = true; // the link to the node
 
-  /// @return false: there is no link to the node, so nobody would learn that it has died
+  /// @return false if there is no link to the node, so its failure would go undetected
   synchronized boolean add(Entry one) {
     if (open && one.position > reached) {
       entries.add(one);
@@ -45,9 +45,9 @@ public final class Entrusted {
     bytes -= entries.removeFirst().message.bytes();
   }
 
-  /// The link has ended.
+  /// Called when the link has closed.
   ///
-  /// @return what the node may not have
+  /// @return the messages that the node may not have received
   synchronized List<Entry> close() {
     open = false;
     List<Entry> left = List.copyOf(entries);

@@ -26,15 +26,15 @@ enum Frame {
   CATCH_UP,
   /// See [Barrier#takeOver].
   TAKE_OVER,
-  /// The answer to one of the three requests above.
+  /// The response to one of the three requests above.
   ANSWER,
   /// How much of their rate limits users and addresses have used on the sender.
   RATES,
-  /// The sender knows the next two kinds.
+  /// The sender supports [#CROSSING] and [#CROSSED].
   CONFIRMS,
   /// The QoS 1 messages of one turn of one loop, see [Crossings].
   CROSSING,
-  /// The sender has passed them to its subscribers.
+  /// Confirms that the sender has passed the messages of a [#CROSSING] frame to its subscribers.
   CROSSED;
 
   private static final Frame[] ALL = values();

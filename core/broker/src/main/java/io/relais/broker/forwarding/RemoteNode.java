@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// Another node of the cluster, as a receiver of messages that the log does not carry. Each loop
 /// collects the messages of its turn and sends them as one frame.
 ///
-/// It stands for one link to that node.
+/// Each instance represents one link to that node.
 ///
-/// Owner: each loop has its own batch, and the link writes what the node has said. Limits: if the
-/// node does not keep up, messages for it are dropped.
+/// Owner: each loop has its own batch, and the link updates the state that the node reports.
+/// Limits: if the node does not keep up, messages for it are dropped.
 public final class RemoteNode implements RemoteSubscriber {
   private static final int BATCH_BYTES = 256 * 1024;
   private static final int KEPT_BYTES = 1 << 20;
@@ -38,11 +38,11 @@ public final class RemoteNode implements RemoteSubscriber {
   final String name;
   final Entrusted entrusted = new Entrusted();
   long awaited; // the last position of a Frame.AFTER; only the link uses it
-  long answeredStamp = Long.MIN_VALUE / 2; // the newest of the barrier; only the link uses it
+  long answeredStamp = Long.MIN_VALUE / 2; // of the newest barrier response; link thread only
 
-  private volatile long applied; // the position in its last answer
+  private volatile long applied; // the position in the node's last response
   private volatile boolean confirms;
-  private final Map<Integer, Long> taken = new HashMap<>(); // by its loop; the first loop uses it
+  private final Map<Integer, Long> taken = new HashMap<>(); // by remote loop; first loop only
   private final Bus bus;
   private final Batch[] batches;
 
@@ -60,7 +60,7 @@ public final class RemoteNode implements RemoteSubscriber {
     return name;
   }
 
-  /// It has answered a request of the [Barrier].
+  /// Called when the node responds to a [Barrier] request.
   void onAnswer(long stamp, long position) {
     answeredStamp = Math.max(answeredStamp, stamp);
     applied = position;
@@ -80,11 +80,12 @@ public final class RemoteNode implements RemoteSubscriber {
     confirms = does;
   }
 
-  /// Whether to deliver a [Frame#CROSSING] of that node. Otherwise its messages come through the
-  /// log. They must arrive neither after that, nor before those of a frame that was left out.
+  /// Whether to deliver a [Frame#CROSSING] from the remote node. The messages of a skipped frame
+  /// come through the log instead. Forwarded messages must not arrive after their copies from the
+  /// log, or before the messages of an earlier skipped frame.
   ///
   /// @param previous the turn that must have been delivered before; 0: none
-  /// @param isRecent whether the node cannot have given up on it yet
+  /// @param isRecent whether the frame is too recent to have timed out on the sender
   boolean takes(int loop, long turn, long previous, boolean isRecent) {
     boolean takes = isRecent && (previous == 0 || previous == taken.getOrDefault(loop, 0L));
     if (takes) {

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /// The other nodes of a cluster, as the broker sees them. Each node tells the others which filters
 /// its clients subscribe to, and gets only the QoS 0 messages that match. Messages of QoS 1 and 2
-/// reach other nodes through the log, or as [Crossings]. If a node was chosen for a member of a
-/// shared group, and dies before it has the message, another one is chosen.
+/// reach other nodes through the log or through [Crossings]. If the node chosen for a shared group
+/// fails before it receives the message, another node is chosen.
 ///
 /// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
 /// *any thread*.
@@ -186,7 +186,7 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  /// Each node publishes its own values there.
+  /// Excludes `$SYS` filters, because each node publishes its own `$SYS` values.
   private static boolean isForOthers(String filter) {
     return !filter.equals("$SYS") && !filter.startsWith("$SYS/");
   }
@@ -298,8 +298,8 @@ public final class RemoteNodes implements Bus.Receiver {
     return barrier.knowsAllSubscribers() && router.isValid(route);
   }
 
-  /// Whether another node may have acknowledged something that this one does not know, even
-  /// [#afterCatchingUp]. That gives up on nodes that do not answer.
+  /// Whether another node may have acknowledged something that this node has not seen. This is
+  /// possible even after [#afterCatchingUp], which stops waiting for unresponsive nodes.
   public boolean mayBeBehind() {
     return shared && !barrier.knowsAllSubscribers();
   }
@@ -351,7 +351,8 @@ public final class RemoteNodes implements Bus.Receiver {
 
   // ---- messages of QoS 1 and 2 for members of shared groups, any thread
 
-  /// A node was chosen for a message. Only another node can die without this one.
+  /// Tracks a message until the chosen node confirms it. Only remote nodes need tracking, because
+  /// only they can fail while this node keeps running.
   public void entrust(String node, Entrusted.Entry one) {
     if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
       return;
@@ -362,16 +363,16 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  /// Tells the other nodes that this one has all messages for which they have chosen it, up to this
-  /// position.
+  /// Reports to the other nodes that this node has received all shared group messages assigned to
+  /// it, up to `position`.
   public void tellReached(long position) {
     for (String node : nodes.keySet()) {
       bus.send(node, Frame.REACHED.begin().u8(position).copy(), false);
     }
   }
 
-  /// The chosen node is gone. It may have passed on the message before, which must not happen twice
-  /// with QoS 2.
+  /// Chooses another member because the chosen node is down. That node may already have delivered
+  /// the message, so a QoS 2 message is dropped to avoid a duplicate.
   private void chooseAgain(Entrusted.Entry one) {
     Message message = one.message();
     Distributor to =

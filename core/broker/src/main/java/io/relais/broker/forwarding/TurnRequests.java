@@ -7,10 +7,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the clients of one loop ask of the [Barrier] in a turn. They share one request of each
-/// kind, so a fleet that returns costs a few frames, and not a few for each device.
+/// Batches the [Barrier] requests of one loop's clients during a turn. The clients share one
+/// request of each kind, so a reconnecting fleet costs a few frames in total rather than per
+/// device.
 ///
-/// Owner: the loop, which also runs the tasks. Limits: a connection waits for few at a time.
+/// Owner: the loop, which also runs the tasks. Limits: a connection has only a few pending
+/// requests.
 final class TurnRequests {
   private static final Logger LOG = LoggerFactory.getLogger(TurnRequests.class);
 
@@ -37,8 +39,8 @@ final class TurnRequests {
     add(catchingUp, then);
   }
 
-  /// See [Barrier#takeOver]. Each is a request of its own, because one old connection can take
-  /// seconds to end. But they leave together.
+  /// See [Barrier#takeOver]. Each takeover is a separate request, because an old connection can
+  /// take seconds to close. The requests are still sent together.
   void takeOver(String clientId, Runnable then) {
     add(takeOvers, () -> barrier.takeOver(clientId, () -> loop.eventLoop().execute(then)));
   }
@@ -64,7 +66,7 @@ final class TurnRequests {
     }
   }
 
-  /// Empties a list, and returns one task for all that it had.
+  /// Empties the list and returns one task that runs all the removed tasks.
   private static Runnable taken(List<Runnable> waiting) {
     List<Runnable> all = List.copyOf(waiting);
     waiting.clear();

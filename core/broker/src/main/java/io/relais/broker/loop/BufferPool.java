@@ -62,8 +62,8 @@ public final class BufferPool {
     return lent(new byte[n]);
   }
 
-  /// Lends an array for a longer time. A large one gets exactly the requested size, because the
-  /// client pays for all of it.
+  /// Lends an array for long-term use. A large array has exactly the requested size, because its
+  /// full length counts against the client's memory limit.
   public byte[] borrowClosely(int n) {
     return n > CLOSELY_BYTES ? lent(new byte[n]) : borrow(n);
   }

@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The memory outside the heap that Netty uses for sockets. Most of it is data that clients have
-/// not read yet. If more than half of it is in use, this data may only use a quarter, so there is
+/// The off-heap memory that Netty uses for sockets, mostly for data that clients have not read yet.
+/// When usage exceeds half of the limit, unread data is reduced to a quarter of the limit, to leave
 /// room for other clients.
 ///
 /// Owner: the loop whose clients it closes.
@@ -18,7 +18,7 @@ public final class DirectMemory {
   private final int loops;
   private boolean relieving;
 
-  /// @param outboxes those of all clients of the loop
+  /// @param outboxes the outboxes of all clients of the loop
   /// @param memoryBytes the memory of the broker. It is the limit if the JVM allows more
   public DirectMemory(Loop loop, Supplier<List<Outbox>> outboxes, long memoryBytes, int loops) {
     this.loop = loop;
@@ -33,7 +33,7 @@ public final class DirectMemory {
     }
   }
 
-  /// Does not wait for the next tick if little is left.
+  /// Frees memory without waiting for the next tick if direct memory is nearly exhausted.
   void beforeAllocating() {
     if (PlatformDependent.usedDirectMemory() > bytesMax / 4 * 3) {
       relieveLater();

@@ -3,8 +3,8 @@ package io.relais.broker.loop;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the messages that wait for the loops, if they come from the applier or from other nodes.
-/// Those cannot be paused like a socket, so their thread waits here.
+/// Applies backpressure to messages that the applier or other nodes pass to the loops. These
+/// producers cannot be paused like a socket, so their threads block here.
 ///
 /// Owner: any thread except a loop. Limits: [#KIB_MAX].
 public final class Inflow {

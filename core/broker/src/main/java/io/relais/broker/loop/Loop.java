@@ -122,7 +122,7 @@ public final class Loop {
     return eventLoop;
   }
 
-  /// Whether the caller is the thread of this loop. What belongs to the loop asserts that.
+  /// Whether the caller runs on this loop's thread. Objects owned by the loop assert this.
   public boolean inEventLoop() {
     return eventLoop.inEventLoop();
   }
@@ -193,7 +193,7 @@ public final class Loop {
     controlCharacters = new ControlCharacterUse(clientId, topic, nowMillis);
   }
 
-  /// Their latest use; null: there was none.
+  /// The latest use of control characters in a topic; null if there was none.
   public @Nullable ControlCharacterUse controlCharacters() {
     return controlCharacters;
   }
@@ -203,8 +203,8 @@ public final class Loop {
     return lastDrop;
   }
 
-  /// When a client starts to wait for an acknowledgement. 0 means that this one is not measured:
-  /// the loop measures only the first few in each tick, to save time.
+  /// Returns the start time for measuring acknowledgement latency, or 0 to skip the measurement. To
+  /// save time, the loop samples only the first few acknowledgements per tick.
   public long ackSinceNanos() {
     if (acksToTime == 0) {
       return 0;
@@ -255,7 +255,7 @@ public final class Loop {
     var unused = eventLoop.schedule(() -> eventLoop.execute(then), 0, TimeUnit.NANOSECONDS);
   }
 
-  /// Runs a task on this loop after every loop has read its sockets and has sent on what it had.
+  /// Runs a task on this loop after every loop has read its sockets and flushed its output.
   public void afterAllTurns(Runnable then) {
     var left = new AtomicInteger(all.size());
     for (Loop each : all) {
@@ -308,11 +308,11 @@ public final class Loop {
     try {
       lane.flush();
       requireNonNull(handOffs).endTurn();
-    } catch (RuntimeException e) { // must not hold up what is behind it
+    } catch (RuntimeException e) { // must not prevent the rest of the turn
       LOG.error("Messages of a turn are lost because of an internal error", e);
       failed = true;
     }
-    armed = false; // a flush may bring new things, which want another turn
+    armed = false; // a flush may create work that needs another turn
     if (failed) {
       arm(); // for what was not flushed
     }

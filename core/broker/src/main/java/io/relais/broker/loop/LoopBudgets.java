@@ -71,7 +71,8 @@ public final class LoopBudgets {
     backlogBytes += bytes;
   }
 
-  /// If not, clients get only as many messages in flight as they are seen to acknowledge.
+  /// Whether memory is left for in-flight windows. If not, each client's in-flight messages are
+  /// limited to the number that the client has been observed to acknowledge.
   public boolean hasWindowRoom() {
     return windowBytesLeft > 0;
   }

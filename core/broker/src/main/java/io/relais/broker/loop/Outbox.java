@@ -42,14 +42,14 @@ public final class Outbox implements Loop.Buffered {
   private final @Nullable TlsWriter tls;
   private byte[] array = NONE;
   private int end;
-  private int usual; // bytes that left the last time: as much is borrowed at once
-  private int answerBytes; // since the client last had room
+  private int usual; // size of the last write, and initial size of the next array
+  private int answerBytes; // response bytes since the outbox was last unblocked
   private boolean marked;
   private boolean closed;
   private boolean holding;
   private long passedOnBytes; // to the channel
-  private long takenBytes; // of them, when it was last looked at
-  private boolean heldBack; // somebody was told to wait because of what has gathered
+  private long takenBytes; // bytes accepted by the client at the last progress() call
+  private boolean heldBack; // isBlocked() returned true because of the bytes in the array
   private boolean unflushed; // something was written to the channel
   private @Nullable Socket socket; // of a channel without TLS or WebSocket
   private boolean knowsSocket;
@@ -63,7 +63,7 @@ public final class Outbox implements Loop.Buffered {
     this.tls = TlsWriter.takeOver(channel, this::allocate);
   }
 
-  /// @param by sees all packets from now on; null: nobody does
+  /// @param by receives all outgoing packets from now on; null stops tracing
   public void watch(@Nullable Probe by) {
     probe = by;
   }
@@ -137,7 +137,7 @@ public final class Outbox implements Loop.Buffered {
     directMemory.beforeAllocating();
     try {
       return channel.alloc().directBuffer(bytes);
-    } catch (OutOfMemoryError e) { // of direct memory alone: without heap the process ends
+    } catch (OutOfMemoryError e) { // direct memory only: heap exhaustion exits the process
       LOG.debug("{} is closed: {}", channel, e.getMessage());
       crowdOut();
       return null;
@@ -155,7 +155,7 @@ public final class Outbox implements Loop.Buffered {
     return passedOnBytes - unsentBytes();
   }
 
-  /// The same, since the last call.
+  /// The number of bytes that the client has accepted through the channel since the last call.
   long progress() {
     long taken = takenBytes();
     long since = taken - takenBytes;
@@ -170,8 +170,8 @@ public final class Outbox implements Loop.Buffered {
     cut();
   }
 
-  /// Closes the channel and discards its data. TLS and WebSocket do not say goodbye, because that
-  /// would wait for a client that does not read.
+  /// Closes the channel and discards its data. Skips the TLS and WebSocket closing handshakes,
+  /// which would wait for a client that does not read.
   void cut() {
     close();
     channel.unsafe().close(channel.voidPromise());
@@ -246,8 +246,8 @@ public final class Outbox implements Loop.Buffered {
     return blocks;
   }
 
-  /// Whether the client must wait, because it does not take the answers to its packets. Messages
-  /// that wait for it are no reason: it may still ping and publish.
+  /// Whether input must pause because the client does not read the responses to its packets.
+  /// Pending messages do not count, so a slow subscriber can still ping and publish.
   public boolean isFullOfAnswers() {
     if (!isBlocked()) {
       answerBytes = 0;
@@ -255,7 +255,7 @@ public final class Outbox implements Loop.Buffered {
     return answerBytes > ANSWER_BYTES_MAX;
   }
 
-  /// The client has taken most of what was waiting.
+  /// Called when the client has accepted most of the pending output.
   public void onRoom() {
     answerBytes = 0;
   }
@@ -265,8 +265,8 @@ public final class Outbox implements Loop.Buffered {
     return unsentBytes() == 0 && !Sockets.hasUntaken(channel);
   }
 
-  /// For how long the client has taken nothing; `Long.MAX_VALUE` if that is unknown, or nothing
-  /// waits.
+  /// The time since the client last accepted data; `Long.MAX_VALUE` if unknown or if no output is
+  /// pending.
   public long stalledMillis() {
     return unsentBytes() == 0 ? Long.MAX_VALUE : Sockets.stalledMillis(channel);
   }
@@ -305,8 +305,8 @@ public final class Outbox implements Loop.Buffered {
     }
     if (heldBack) {
       heldBack = false;
-      // The channel reports only its own data, so we report this ourselves, after the current
-      // reads.
+      // The channel's writability events cover only its own buffer, so fire the event here, after
+      // the current reads.
       channel.eventLoop().execute(() -> channel.pipeline().fireChannelWritabilityChanged());
     }
   }

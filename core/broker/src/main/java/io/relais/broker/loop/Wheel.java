@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The deadlines of all connections of a loop. It checks them every [Loop#TICK_MILLIS], so
-/// connections need no timers of their own. Deadlines that are further away than one round are
-/// checked once in each round.
+/// A timer wheel for the deadlines of a loop's connections. It advances every [Loop#TICK_MILLIS],
+/// so connections need no timers of their own. Deadlines more than one rotation away are checked
+/// once per rotation.
 ///
 /// Owner: the loop.
 public final class Wheel {
@@ -28,8 +28,8 @@ public final class Wheel {
     return new List[SLOTS];
   }
 
-  /// Adds an object. It is told when its deadline has come. Add it again if its deadline becomes
-  /// earlier, but not if it becomes later.
+  /// Schedules a call of [Timed#onDeadline]. Add the object again if its deadline moves earlier,
+  /// but not if it moves later.
   public void add(Timed timed, long nowMillis) {
     long deadline = timed.deadlineMillis();
     if (deadline == Long.MAX_VALUE) {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// The members of shared groups that get a message: one of each group, on this node or on another.
 ///
-/// @param elsewhere groups whose member is on another node, which chooses it
+/// @param elsewhere groups for which another node chooses one of its local members
 /// @param queued groups that get the message through their queue, and choose a member later
 public record ChosenMembers(
     List<Subscription> here, List<Elsewhere> elsewhere, List<SubscriptionFilter> queued) {

@@ -31,7 +31,7 @@ public final class Delivery {
   private final Counters counters;
   private final int loop;
   private @Nullable RouteCache metered; // where meters are found; null: there are none
-  private TopicMeter @Nullable [] meters; // of the message at hand
+  private TopicMeter @Nullable [] meters; // of the current message
 
   // The parts of the message.
   private byte[] topicArray = NONE;
@@ -43,17 +43,17 @@ public final class Delivery {
   private byte[] payloadArray = NONE;
   private int payloadStart;
   private int payloadLength;
-  private byte[] forwardable = NONE; // the properties of a PUBLISH without those of the hop
+  private byte[] forwardable = NONE; // the PUBLISH properties, except per-hop properties
   private String topic = "";
   private int qos;
   private boolean retain;
   private long expiresAtMillis;
   private @Nullable String publisher;
-  private @Nullable PublishView frame; // as it came, if it can be sent on like that
+  private @Nullable PublishView frame; // the received packet, if it can be forwarded unchanged
   private @Nullable Message message;
   private @Nullable ByteBuf shared; // the payload, for all outboxes at once
-  private boolean sentStraight; // the payload to one subscriber, from where it lies
-  private @Nullable MessageTrace trace; // of a message that is followed
+  private boolean sentStraight; // one subscriber got the payload directly from its array
+  private @Nullable MessageTrace trace; // null unless the message is traced
   private long nowMillis;
   private @Nullable Delivery unmounted; // reused, like this one
   private @Nullable Mount unmountedFrom;
@@ -176,7 +176,7 @@ public final class Delivery {
     return this;
   }
 
-  /// The message as the clients of its tenant get it. It is valid as long as this one.
+  /// The message as its tenant's clients receive it. The result is valid as long as this delivery.
   public Delivery unmounted(Mount mount) {
     if (unmounted == null) {
       unmounted = new Delivery(counters, loop);

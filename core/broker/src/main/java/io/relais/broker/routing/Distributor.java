@@ -119,8 +119,8 @@ public final class Distributor implements Loop.HandOffs {
     return false;
   }
 
-  /// From now on, other nodes deliver what this loop sends them only after the messages of the log
-  /// up to a position.
+  /// Makes other nodes deliver the log's messages up to `position` before any message that this
+  /// loop sends them from now on.
   public void sendBehind(long position) {
     behind = Math.max(behind, position);
   }
@@ -204,7 +204,7 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// @param group only a member of it gets the message; null: all subscribers
+  /// @param group the shared group of which one member gets the message; null: all subscribers
   private void send(RemoteSubscriber node, @Nullable SubscriptionFilter group) {
     if (node.add(loop, behind, delivery, group)) {
       sentTo.add(node);
@@ -243,12 +243,12 @@ public final class Distributor implements Loop.HandOffs {
     if (route.groups().length == 0 && route.remoteGroups().length == 0) {
       return ChosenMembers.NOBODY;
     }
-    // Only the route says which groups have a queue. A second look could find something else, and a
-    // group would get the message twice or not at all.
+    // Rely only on the route for which groups have a queue. A second lookup could give a different
+    // result, and a group would get the message twice or not at all.
     return choose(route, route.queued());
   }
 
-  /// The same for a message that the loop does not deal with yet.
+  /// Chooses shared group members for a message that is not yet the loop's current message.
   public ChosenMembers choose(Message one, Route route) {
     delivery.begin(one, loop.nowMillis());
     ChosenMembers chosen = choose(route);
@@ -334,8 +334,9 @@ public final class Distributor implements Loop.HandOffs {
 
   /// Publishes a message that another node has stored.
   ///
-  /// @param chosen the shared groups for which that node has chosen this one
-  /// @param unknown whether that node did not know a group, so that a member on this one gets it
+  /// @param chosen the shared groups for which the publishing node has chosen this node
+  /// @param unknown whether the publishing node was unaware of a group, in which case a local
+  ///   member gets the message
   public void publishFromNode(
       Message stored, List<SubscriptionFilter> chosen, Predicate<SubscriptionFilter> unknown) {
     Route route = begin(stored, true, false);
@@ -354,8 +355,8 @@ public final class Distributor implements Loop.HandOffs {
     chosen.forEach(group -> chooseAgain(stored, group));
   }
 
-  /// Whether this node has the first name among the nodes with members of a group. If nobody has
-  /// chosen a node for a QoS 2 message, this keeps it from arriving twice.
+  /// Whether this node's name sorts first among the nodes with members of a group. This tie-break
+  /// prevents duplicate delivery of a QoS 2 message for which no node was chosen.
   private boolean isFirst(SharedGroup group, Route route) {
     return Arrays.stream(route.remoteGroups())
         .filter(remote -> remote.filter().equals(group.filter))
@@ -466,7 +467,7 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// The same, but it also records the outcome for the first sessions.
+  /// Like [#deliverMerged], but also traces the outcome for the first sessions.
   private void deliverTraced(SubscriptionList[] lists, MessageTrace trace) {
     stamp++;
     Map<Subscriber, String> filters = new HashMap<>();

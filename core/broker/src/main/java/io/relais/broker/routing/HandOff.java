@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// share.
 ///
 /// Owner: the source loop collects a batch, the target loop delivers it. Limits: if more than
-/// [#FULL_BYTES] are on the way, the source loop stops reading from its publishers.
+/// [#FULL_BYTES] are in flight, the source loop stops reading from its publishers.
 final class HandOff {
   private static final Logger LOG = LoggerFactory.getLogger(HandOff.class);
   static final long FULL_BYTES = 16 << 20;
@@ -31,7 +31,7 @@ final class HandOff {
     int used;
     int count;
     long charged;
-    @Nullable Object[] what = new Object[16]; // a Message, Followed, or null where bytes stand
+    @Nullable Object[] what = new Object[16]; // a Message, Followed, or null if copied as bytes
     Route[] routes = new Route[16];
     @Nullable Subscription[] members = new Subscription[16]; // chosen by a shared group
     @Nullable String[] publishers = new String[16];

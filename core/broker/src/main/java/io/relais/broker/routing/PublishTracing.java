@@ -174,7 +174,7 @@ public final class PublishTracing {
 
   /// Records the outcome for a subscriber.
   ///
-  /// @param filters its matching subscriptions; null: it is only counted
+  /// @param filters the matching subscriptions; null: only count the outcome
   /// @param why the reason if the message was dropped
   static void delivered(
       MessageTrace trace,
@@ -205,8 +205,8 @@ public final class PublishTracing {
     }
   }
 
-  /// Records which queues the message goes to. The store has just received it, so this looks at the
-  /// current queues.
+  /// Records which queues the message goes to. The store has just received the message, so this
+  /// method queries the current queues.
   public void queues(Route route, @Nullable MessageTrace trace) {
     if (trace != null && route.durableQosMax() >= 0) {
       loop.lane()
@@ -234,7 +234,7 @@ public final class PublishTracing {
       int most = subscriptions.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
       int qos = Math.min(most, trace.qos());
       if (qos == 0 && connected) {
-        trace.queued(); // the store hands it over behind what it queued
+        trace.queued(); // the store delivers the message after those already queued
       }
       if (qos == 0 || ++told > MessageTrace.TOLD_MAX) {
         continue;
@@ -256,7 +256,7 @@ public final class PublishTracing {
     }
   }
 
-  /// Records the answer of the store.
+  /// Records the store's response.
   public static void stored(@Nullable MessageTrace trace, Outcome outcome) {
     if (trace == null) {
       return;

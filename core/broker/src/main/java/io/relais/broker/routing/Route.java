@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @param copier the feature that copies its messages; null: none
 /// @param delayed the parsed topic if it starts with `$delayed/`; otherwise null
 /// @param refusal why clients may not publish to this topic; null: they may
-/// @param ackLevel the level of the rule for this topic; null: that of the listener
+/// @param ackLevel the level of the rule for this topic; null: the listener's level applies
 /// @param isPortable whether the topic has no control characters
 public record Route(
     String topic,
@@ -56,7 +56,7 @@ public record Route(
     @Nullable AckLevel ackLevel,
     boolean isPortable) {
 
-  /// The answer to a client that publishes to such a topic.
+  /// The response to a client that publishes to a reserved or invalid topic.
   public record Refusal(ReasonCode reason, String why) {}
 
   public boolean hasTopic(byte[] array, int start, int end) {
@@ -81,8 +81,7 @@ public record Route(
     return qos > 0 && (durableQosMax > 0 || recorded);
   }
 
-  /// The time of a message in streams; 0: there are none. Only messages for a stream need the
-  /// clock.
+  /// The arrival timestamp for streams, or 0 if no stream matches, which avoids reading the clock.
   public long arrivalMillis() {
     return recorded ? System.currentTimeMillis() : 0;
   }

@@ -97,8 +97,8 @@ public final class Router {
     List<SharedGroup> groups = groups(leaves);
     RemoteGroup[] remoteGroups = remoteGroups(leaves);
     List<SubscriptionFilter> queued = queued(groups, remoteGroups);
-    // A message for a queue goes to the store even if the queue has just ended. The store says so,
-    // and a member gets the message directly.
+    // A message for a queue goes to the store even if the queue has just been removed. The store
+    // then reports the missing queue, and a member gets the message directly.
     int durableQosMax = queued.isEmpty() ? durable.qosMax(topic) : 2;
     return new Route(
         topic,
@@ -254,7 +254,7 @@ public final class Router {
   }
 
   private @Nullable AckLevel ackLevel(String topic) {
-    String named = DelayedTopic.inner(topic); // a delayed message counts as what it will be
+    String named = DelayedTopic.inner(topic); // match a delayed message by its target topic
     for (AckRule rule : ackRules) {
       if (Topics.matches(rule.filter(), named)) {
         return rule.level();

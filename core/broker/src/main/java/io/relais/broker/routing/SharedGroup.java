@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The connected members of a shared subscription. Each message goes to one of them. The loop of
-/// the publisher chooses it, or the `Dispatcher` if the group has a queue.
+/// The connected members of a shared subscription. Each message goes to one member, chosen by the
+/// publisher's loop, or by the `Dispatcher` if the group has a queue.
 ///
 /// Owner: the lock of [SubscriptionTree], for changes. Any loop may choose a member. The first one
 /// to do so after a change copies the members.
@@ -67,7 +67,7 @@ public final class SharedGroup {
     size = joined.size();
   }
 
-  /// The last member takes its place.
+  /// Removes a member and moves the last member into the free slot.
   synchronized void leave(Subscription member) {
     if (member.index >= joined.size() || joined.get(member.index) != member) {
       return;
@@ -140,7 +140,7 @@ public final class SharedGroup {
       case HASH_CLIENT -> now[spread(publisher == null ? 0 : publisher.hashCode(), now.length)];
       case HASH_TOPIC -> now[spread(topic.hashCode(), now.length)];
       case LEAST_IN_FLIGHT -> {
-        int first = Math.floorMod(turn.getAndIncrement(), now.length); // ties go round
+        int first = Math.floorMod(turn.getAndIncrement(), now.length); // rotates among ties
         Subscription least = now[first];
         for (int i = 1; i < now.length; i++) {
           Subscription other = now[(first + i) % now.length];
@@ -160,7 +160,7 @@ public final class SharedGroup {
 
   /// Chooses one of all members in a cluster.
   ///
-  /// @param turn decides, unless messages that belong together go to the same member
+  /// @param turn selects the member, unless the policy sends related messages to the same member
   /// @param count the number of members
   public static int choose(
       SharedPolicy policy, @Nullable String publisher, String topic, long turn, int count) {

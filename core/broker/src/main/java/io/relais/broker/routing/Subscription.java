@@ -24,8 +24,8 @@ public final class Subscription {
   /// Its position in its [SubscriptionList] or [SharedGroup], whose owner sets it.
   int index;
 
-  /// The number of entries from a `Dispatcher` that are not in the load of the session yet. Only
-  /// the dispatcher's loop changes it. For others it is an estimate.
+  /// The number of entries in flight from a `Dispatcher`, not yet counted in the session's load.
+  /// Only the dispatcher's loop writes this field. Other threads read an estimate.
   public int onTheWay;
 
   public Subscription(Subscriber subscriber, StoredSubscription stored) {

@@ -27,7 +27,7 @@ public final class SubscriptionTree {
   static final RemoteSubscriber[] NO_NODES = {};
   private static final RemoteMembers[] NO_MEMBERS = {};
 
-  /// Learns which filters have subscribers on this node. Called with the lock of the tree.
+  /// Observes which filters have subscribers on this node. Called with the tree's lock held.
   public interface Follower {
     /// @param filters with subscribers, apart from shared groups
     void onAll(List<String> filters, List<SharedGroup> groups);
@@ -283,7 +283,7 @@ public final class SubscriptionTree {
 
   // ---- other nodes
 
-  /// Tells somebody about all filters with subscribers, then about each change.
+  /// Reports all filters with subscribers to the follower, and then each change.
   public synchronized void follow(Follower follower) {
     List<String> standing = new ArrayList<>();
     List<SharedGroup> groups = new ArrayList<>();
@@ -325,7 +325,7 @@ public final class SubscriptionTree {
     }
   }
 
-  /// A node has another number of members in a shared group.
+  /// Updates the number of members that another node has in a shared group.
   public synchronized void set(RemoteMembers members) {
     String filter = members.group().filter();
     Leaf there = tree.get(filter);
