@@ -18,23 +18,19 @@ import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
-import io.relais.cluster.Lane;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.MalformedPacket;
-import io.relais.protocol.Properties;
-import io.relais.protocol.Property;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
-import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the messages that a client publishes. [#accept] checks a message, [#judge] asks the
+/// Handles the messages that a client publishes. [#accept] checks a message, [#authorize] asks the
 /// access rules, [#intercept] asks plugins, and [#publish] sends it to subscribers and to the
-/// store. If the acknowledgement must wait for the store, [#onStored] sends it.
+/// store. If the acknowledgement must wait for the store, [StoreSubmitter] sends it.
 ///
 /// The message is always in the loop's [Delivery], even if it had to wait for the access rules.
 ///
@@ -62,7 +58,7 @@ public final class Inbound {
   private boolean mayRetain; // the message at hand, if its route has a copier
 
   private @Nullable PublishObserver observer;
-  private Lane.@Nullable Series series;
+  private @Nullable StoreSubmitter submitter;
   private @Nullable WriteWait writeWait;
 
   public Inbound(
@@ -183,7 +179,7 @@ public final class Inbound {
     if (tenant != null) {
       onFromTenant(tenant, view, delivery);
     }
-    act(judge(delivery, route, packetId), delivery, route, packetId);
+    act(authorize(delivery, route, packetId), delivery, route, packetId);
     delivery.end();
   }
 
@@ -234,7 +230,7 @@ public final class Inbound {
   /// remembered.
   ///
   /// @return LATER if the policy calls [#onVerdict] with its answer
-  private Policy.Verdict judge(Delivery delivery, Route route, int packetId) {
+  private Policy.Verdict authorize(Delivery delivery, Route route, int packetId) {
     Policy policy = session.policy();
     int qos = delivery.qos();
     boolean retain = delivery.retain();
@@ -287,7 +283,7 @@ public final class Inbound {
     Delivery delivery = distributor.delivery();
     delivery.begin(waited, loop.nowMillis());
     boolean isCurrent = version == session.policyVersion(); // else other rules were asked
-    Policy.Verdict now = isCurrent ? verdict : judge(delivery, route, packetId);
+    Policy.Verdict now = isCurrent ? verdict : authorize(delivery, route, packetId);
     if (isCurrent && verdict == Policy.Verdict.ALLOW) {
       rememberAllowed(delivery, route);
     }
@@ -465,7 +461,7 @@ public final class Inbound {
 
     if (waits) {
       Owed owed = owe(delivery, route, packetId, survives);
-      store(delivery, route, members, isComplete && route.isEmpty(), owed);
+      submitter().store(delivery, route, members, isComplete && route.isEmpty(), owed);
       return;
     }
     if (route.recorded()) {
@@ -473,113 +469,16 @@ public final class Inbound {
     }
     distributor.distribute(route, members, false);
     if (qos > 0) {
-      acks.acknowledge(qos, packetId, reason(route.isEmpty()), asked, delivery.trace());
+      acks.acknowledge(qos, packetId, acks.successReason(route.isEmpty()), asked, delivery.trace());
     }
   }
 
-  /// Sends the message to the store, which puts it into the queues of persistent sessions. With QoS
-  /// 2, and in a cluster, the other subscribers also get it only after it is stored.
-  ///
-  /// @param unmatched whether it is certain that the message has no subscribers
-  private void store(
-      Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
-    Message message = delivery.message();
-    if (refuseIfTenantIsFull(message, route, owed)) {
-      return;
-    }
-
-    var append =
-        new Command.Append(
-            message,
-            clientId,
-            session.epoch(),
-            trackedId(owed),
-            members.served(loop.node()),
-            route.arrivalMillis());
-    Consumer<Outcome> stored =
-        outcome -> {
-          if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
-            distributor.chooseWhereQueueEnded(message, members, appended);
-          }
-          onStored(outcome, message, unmatched, owed);
-        };
-    paths.append(append, series(owed), route, members, owed.trace(), stored);
-    observer().onSubmitted(route, owed.trace());
-    if (owed.isAhead()) {
-      acks.acknowledgeAhead(owed, reason(unmatched));
-    }
-  }
-
-  /// Sends a delayed message to the store, which publishes it later.
   private void delay(Delivery delivery, Route route, DelayedTopic delayed, int packetId) {
-    long delayMillis = delayed.seconds() * 1000;
-    // The expiry starts when the message is published.
-    Message message = delivery.message().delayed(delayed.topic(), delayMillis);
-    if (message.qos() == 2) {
+    if (delivery.qos() == 2) {
       acks.begin(packetId);
     }
-    Owed owed = owe(delivery, route, packetId, true);
-    if (refuseIfTenantIsFull(message, route, owed)) {
-      return;
-    }
-    long atMillis = loop.nowMillis() + delayMillis;
-    loop.lane()
-        .submit(
-            new Command.Delay(message, atMillis, clientId, session.epoch(), trackedId(owed)),
-            outcome -> onStored(outcome, message, false, owed));
-    if (owed.isAhead()) {
-      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
-    }
+    submitter().delay(delivery, route, delayed, owe(delivery, route, packetId, true));
   }
-
-  /// The store would accept the message, so this answers in its place.
-  private boolean refuseIfTenantIsFull(Message message, Route route, Owed owed) {
-    Tenant tenant = session.tenant();
-    if (tenant == null || !owed.survives()) {
-      return false;
-    }
-    boolean isDeletion = isDeletion(message, route, tenant);
-    if (!isDeletion) {
-      evictFor(message, tenant);
-    }
-    String full = tenant.submit(message.bytes(), isDeletion);
-    if (full == null) {
-      return false;
-    }
-    if (owed.isAhead()) {
-      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
-    }
-    var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
-    if (v5 || owed.qos() == 0 || owed.isAhead()) {
-      answer(refused, message, false, owed);
-    } else { // its connection ends, after the acknowledgements of what came before
-      connection.pause(PauseReason.ANSWER);
-      acks.whenNext(() -> answer(refused, message, false, owed));
-    }
-    return true;
-  }
-
-  private void evictFor(Message message, Tenant tenant) {
-    long bytes = tenant.planEviction(message.bytes());
-    if (bytes > 0) {
-      loop.lane()
-          .submit(
-              new Command.Evict(tenant.settings().mount().prefix(), bytes),
-              outcome ->
-                  tenant.onEvicted(
-                      bytes, outcome instanceof Outcome.QueueDropped(int count) ? count : 0));
-    }
-  }
-
-  /// A full tenant can still delete its retained messages, but not fill its queues that way.
-  private static boolean isDeletion(Message message, Route route, Tenant tenant) {
-    return message.retain()
-        && message.payload().length == 0
-        && route.delayed() == null
-        && (!route.isDurable(message.qos()) || tenant.hasReserveLeft());
-  }
-
-  // ---- answers
 
   private Owed owe(Delivery delivery, Route route, int packetId, boolean survives) {
     AckLevel configured = route.ackLevel() == null ? connection.ackLevel() : route.ackLevel();
@@ -587,84 +486,10 @@ public final class Inbound {
     return acks.owe(delivery.qos(), packetId, required, asked, survives, delivery.trace());
   }
 
-  /// A 3.x client learns of a refusal only by losing its connection. It then sends the message
-  /// again, and all that followed it.
-  private Lane.@Nullable Series series(Owed owed) {
-    if (v5 || owed.qos() == 0 || owed.isAhead()) {
-      return null;
+  private StoreSubmitter submitter() {
+    if (submitter == null) {
+      submitter = new StoreSubmitter(session, connection, distributor, paths, acks, observer());
     }
-    if (series == null) {
-      series = new Lane.Series();
-    }
-    return series;
-  }
-
-  /// The packet ID that the store must remember until PUBREL arrives; 0: none.
-  private int trackedId(Owed owed) {
-    return persistent && owed.qos() == 2 ? owed.packetId() : 0;
-  }
-
-  private ReasonCode reason(boolean unmatched) {
-    return v5 && unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS;
-  }
-
-  /// The store has answered.
-  ///
-  /// @param unmatched whether the route had no subscribers
-  private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
-    assert loop.inEventLoop();
-    Tenant tenant = session.tenant();
-    if (tenant != null && owed.survives()) {
-      tenant.onStored(message.bytes());
-    }
-    answer(outcome, message, unmatched, owed);
-  }
-
-  private void answer(Outcome outcome, Message message, boolean unmatched, Owed owed) {
-    observer().onStored(outcome, owed.trace());
-    if (owed.isAhead()) {
-      if (outcome instanceof Outcome.Refused refused) {
-        loop.dropped(refused.cause(), null, message, owed.qos());
-      }
-      acks.onCaughtUp();
-      return;
-    }
-    if (!session.isOpen()) {
-      return;
-    }
-    switch (outcome) {
-      case Outcome.Appended appended -> {
-        if (owed.qos() > 0) {
-          boolean nobody = unmatched && !appended.duplicate() && appended.matched() == 0;
-          acks.complete(owed, reason(nobody), level(owed, appended));
-        }
-      }
-      case Outcome.Refused refused -> onRefused(refused, message, owed);
-      default -> throw new IllegalStateException("A message came to " + outcome);
-    }
-  }
-
-  private void onRefused(Outcome.Refused refused, Message message, Owed owed) {
-    if (refused.reason() == ReasonCode.SESSION_TAKEN_OVER) {
-      return; // the connection is about to end; no ack that is not true
-    }
-    loop.counters().increment(Counter.PUBLISH_REFUSED);
-    loop.dropped(refused.cause(), null, message, owed.qos());
-    observer().onRefused(message.topic(), refused.reason(), refused.why());
-    if (owed.qos() > 0 && !v5) {
-      connection.closeRefused(refused.reason(), refused.why());
-    } else if (owed.qos() > 0) {
-      Properties why = Properties.builder().add(Property.REASON_STRING, refused.why()).build();
-      acks.complete(owed, refused.reason(), why);
-    }
-  }
-
-  /// The level that was reached, if the client asked for it.
-  private Properties level(Owed owed, Outcome.Appended appended) {
-    if (owed.asked() == null) {
-      return Properties.NONE;
-    }
-    boolean survives = owed.survives() || appended.matched() > 0;
-    return (survives ? paths.storedLevel() : AckLevel.RECEIVED).answer();
+    return submitter;
   }
 }

@@ -101,6 +101,10 @@ final class PublishAcks {
     unreleased++;
   }
 
+  ReasonCode successReason(boolean unmatched) {
+    return v5 && unmatched ? ReasonCode.NO_MATCHING_SUBSCRIBERS : ReasonCode.SUCCESS;
+  }
+
   // ---- acknowledgements that do not wait for the store
 
   /// Acknowledges a message that was accepted.

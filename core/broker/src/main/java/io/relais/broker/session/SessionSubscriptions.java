@@ -1,23 +1,19 @@
 package io.relais.broker.session;
 
-import static java.util.Objects.requireNonNull;
 
 import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.LongNames;
 import io.relais.broker.client.SessionStatus;
-import io.relais.broker.count.Counter;
 import io.relais.broker.events.ClientEvents;
 import io.relais.broker.events.SystemTopics;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.outbound.Outbound;
-import io.relais.broker.outbound.Replay;
 import io.relais.broker.outbound.Replays;
 import io.relais.broker.routing.Subscription;
-import io.relais.broker.routing.SubscriptionList;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.tenant.Tenant;
 import io.relais.cluster.Store;
@@ -27,16 +23,12 @@ import io.relais.storage.Command;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
-import io.relais.storage.ReplayPosition;
 import io.relais.storage.State.RetainedPage;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,16 +44,12 @@ public final class SessionSubscriptions {
   private final Outbound outbound;
   private final BrokerSettings settings;
   private final Store store;
-  private final SubscriptionTree tree;
   private final RemoteNodes remote;
-  private final Dispatchers dispatchers;
-  private final Replays replaysOfLoop;
   private final ClientEvents events;
   private final SystemTopics system;
   private final SessionStatus session;
   private final Loop loop;
-  private final Map<SubscriptionFilter, Subscription> byFilter = new LinkedHashMap<>();
-  private Map<SubscriptionFilter, Replay> replays = Map.of();
+  private final ActiveSubscriptions active;
   private final LongNames longFilters; // of a transient session
   private Set<String> exclusives = Set.of(); // that a transient session holds or has asked for
 
@@ -79,111 +67,50 @@ public final class SessionSubscriptions {
     this.outbound = outbound;
     this.settings = settings;
     this.store = store;
-    this.tree = tree;
     this.remote = remote;
-    this.dispatchers = dispatchers;
-    this.replaysOfLoop = replaysOfLoop;
     this.events = events;
     this.system = system;
     this.session = outbound.session();
     this.loop = session.loop();
+    this.active = new ActiveSubscriptions(outbound, store, tree, dispatchers, replaysOfLoop);
     this.longFilters = new LongNames(longNames, LONG_FILTERS_BYTES_MAX);
   }
 
   public int count() {
-    return byFilter.size();
+    return active.count();
   }
 
   boolean has(SubscriptionFilter filter) {
-    return byFilter.containsKey(filter);
+    return active.has(filter);
   }
 
   /// In the order in which they were made.
   public List<StoredSubscription> all() {
-    assert loop.inEventLoop();
-    return byFilter.values().stream().map(one -> one.stored).toList();
+    return active.all();
   }
 
   int replayCount() {
-    return replays.size();
-  }
-
-  /// The client may have room for more messages.
-  private void wakeReplays() {
-    if (!replays.isEmpty()) {
-      replays.values().forEach(replaysOfLoop::wake);
-    }
+    return active.replayCount();
   }
 
   // ---- start and end
 
   void open(Outcome.Claimed claimed) {
-    for (StoredSubscription subscription : claimed.subscriptions()) {
-      SubscriptionFilter filter = subscription.filter();
-      attach(subscription);
-      checkStanding(filter);
-      Replay replay = replays.get(filter);
-      String position = claimed.owed().get(filter);
-      if (replay != null && position != null) {
-        replay.continueAt(ReplayPosition.parse(position));
-      }
-      begin(subscription);
-    }
+    active.open(claimed);
   }
 
   /// The access rules may have changed.
   void onPolicy() {
-    outbound.rights().checkDelivery(byFilter.keySet().stream().anyMatch(this::needsChecks));
-    outbound.rights().onPolicy();
-    updateGroups();
+    active.onPolicy();
   }
 
   /// Joins or leaves shared groups, according to the current permissions.
   void updateGroups() {
-    byFilter.values().forEach(this::joinOrLeave);
-  }
-
-  /// A member that may not have its subscription would take messages from its group, and drop them.
-  private void joinOrLeave(Subscription member) {
-    SubscriptionFilter filter = member.stored.filter();
-    if (!filter.isShared()) {
-      return;
-    }
-    // A named queue gives a member only what it may read.
-    boolean joins =
-        !outbound.rights().refuses(filter)
-            && (filter.kind() == SubscriptionFilter.Kind.QUEUE || rulesAllow(filter));
-    if (joins && !member.hasJoined) {
-      tree.join(member);
-    } else if (!joins && member.hasJoined) {
-      tree.leave(member);
-    }
-    member.hasJoined = joins;
-    dispatchers.onMembers(filter);
-  }
-
-  /// Checks an existing subscription against the current access rules. If the client may no longer
-  /// have it, it stays, but its messages are held back.
-  private void checkStanding(SubscriptionFilter filter) {
-    if (needsChecks(filter)) {
-      outbound.rights().checkDelivery(true);
-    }
-  }
-
-  private boolean needsChecks(SubscriptionFilter filter) {
-    Policy policy = session.policy();
-    return !policy.isOpen()
-        && (!rulesAllow(filter) || policy.checksDelivery(session.client(), filter.filter()));
-  }
-
-  private boolean rulesAllow(SubscriptionFilter filter) {
-    return session.rulesAlone().maySubscribe(session.client(), filter.filter(), 0, later -> {})
-        == Policy.Verdict.ALLOW;
+    active.updateGroups();
   }
 
   void end() {
-    byFilter.values().forEach(this::detach);
-    byFilter.clear();
+    active.end();
     longFilters.giveBackAll();
   }
 
@@ -214,7 +141,7 @@ public final class SessionSubscriptions {
   /// @param done gets a reason code for each, in order, on this loop
   void add(List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
     assert loop.inEventLoop();
-    if (remote.isCluster() && session.isPersistent() && areUnchanged(wanted)) {
+    if (remote.isCluster() && session.isPersistent() && active.areUnchanged(wanted)) {
       renew(wanted, allowedBy, done);
       return;
     }
@@ -233,18 +160,6 @@ public final class SessionSubscriptions {
         });
   }
 
-  private boolean areUnchanged(List<StoredSubscription> wanted) {
-    for (StoredSubscription one : wanted) {
-      Subscription there = byFilter.get(one.filter());
-      if (there == null
-          || !there.stored.equals(one)
-          || one.filter().kind() != SubscriptionFilter.Kind.PLAIN) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /// Most devices subscribe again when they return. If no retained message matches, that needs no
   /// entry in the log, and both questions to the other nodes leave together.
   private void renew(
@@ -256,7 +171,7 @@ public final class SessionSubscriptions {
           if (--pending[0] > 0 || !session.isOpen()) {
             return;
           }
-          if (needsLog[0] || remote.mayBeBehind() || !areUnchanged(wanted)) {
+          if (needsLog[0] || remote.mayBeBehind() || !active.areUnchanged(wanted)) {
             addToPersistent(wanted, allowedBy, done);
             return;
           }
@@ -265,7 +180,7 @@ public final class SessionSubscriptions {
           List<StoredSubscription> withRetained =
               attachAll(wanted, allowedBy, reasons, Collections.nCopies(wanted.size(), true));
           done.accept(reasons);
-          wanted.forEach(this::begin);
+          wanted.forEach(active::begin);
           withRetained.forEach(this::sendSystemValues);
         };
     Consumer<RetainedPage> found =
@@ -399,10 +314,10 @@ public final class SessionSubscriptions {
         continue;
       }
       outbound.rights().onSubscribed(subscription.filter(), !has(subscription.filter()));
-      attach(subscription);
+      active.attach(subscription);
       events.subscribed(loop, session.client(), subscription);
       if (settings.narrowsFilters()) {
-        checkStanding(subscription.filter());
+        active.checkStanding(subscription.filter());
       } else if (policy.checksDelivery(session.client(), subscription.filter().filter())) {
         outbound.rights().checkDelivery(true);
       }
@@ -430,7 +345,7 @@ public final class SessionSubscriptions {
     Runnable answer =
         () -> {
           if (session.isOpen()) {
-            answer(reasons, withRetained, done.andThen(unused -> wanted.forEach(this::begin)));
+            answer(reasons, withRetained, done.andThen(unused -> wanted.forEach(active::begin)));
           }
         };
     // A message that is published on another node after the SUBACK must reach this client.
@@ -438,35 +353,7 @@ public final class SessionSubscriptions {
         session.isPersistent()
             || wanted.stream()
                 .anyMatch(one -> one.filter().kind() == SubscriptionFilter.Kind.QUEUE);
-    placeReplays(() -> remote.afterAllKnow(durable, loop, answer));
-  }
-
-  /// Fixes where new replays begin, one after the other.
-  private void placeReplays(Runnable then) {
-    for (Replay replay : replays.values()) {
-      if (replay.place(() -> placeReplays(then))) {
-        return;
-      }
-    }
-    then.run();
-  }
-
-  /// Lets a queue or a stream send its messages, now that the client has its answer.
-  private void begin(StoredSubscription subscription) {
-    SubscriptionFilter filter = subscription.filter();
-    Subscription subscriber = byFilter.get(filter);
-    if (subscriber == null) {
-      return;
-    }
-    subscriber.isAnswered = true;
-    if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
-      wakeReplays();
-    } else if (filter.kind() == SubscriptionFilter.Kind.QUEUE) {
-      dispatchers.onMembers(filter);
-      if (!store.durable().hasQueue(filter)) {
-        outbound.groupMember().onQueueDeleted();
-      }
-    }
+    active.placeReplays(() -> remote.afterAllKnow(durable, loop, answer));
   }
 
   private void answer(
@@ -555,11 +442,10 @@ public final class SessionSubscriptions {
   }
 
   private boolean forget(SubscriptionFilter filter) {
-    Subscription subscriber = byFilter.remove(filter);
+    Subscription subscriber = active.remove(filter);
     if (subscriber == null) {
       return false;
     }
-    detach(subscriber);
     outbound.rights().onUnsubscribed(filter);
     if (isCounted(filter)) {
       longFilters.giveBack(LongNames.bytesOf(filter));
@@ -579,70 +465,5 @@ public final class SessionSubscriptions {
 
   private boolean isCounted(SubscriptionFilter filter) {
     return !session.isPersistent() && filter.kind() != SubscriptionFilter.Kind.EXCLUSIVE;
-  }
-
-  // ---- the tree
-
-  private void attach(StoredSubscription subscription) {
-    var subscriber = new Subscription(outbound, subscription);
-    SubscriptionFilter filter = subscription.filter();
-    Subscription before = byFilter.put(filter, subscriber);
-    boolean shared = filter.isShared();
-    if (before == null) {
-      loop.counters().increment(Counter.SUBSCRIPTIONS_MADE);
-      if (shared) {
-        loop.counters().increment(Counter.SHARED_SUBSCRIPTIONS_MADE);
-      }
-    }
-    if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
-      if (replays.isEmpty()) {
-        replays = new HashMap<>();
-        outbound.onReplays(this::wakeReplays);
-      }
-      Replay replay =
-          replays.computeIfAbsent(
-              filter,
-              unused -> new Replay(outbound, replaysOfLoop, store.replayStreams(), subscriber));
-      replay.renew(subscriber);
-      replaysOfLoop.add(replay);
-      return;
-    }
-    if (shared) {
-      outbound.groupMember().tellLoad(filter);
-      joinOrLeave(subscriber);
-      if (before != null) {
-        tree.leave(before);
-      }
-      dispatchers.onMembers(filter);
-      return;
-    }
-    SubscriptionList list = tree.attach(filter.filter(), loop.index(), session.isPersistent());
-    list.add(subscriber);
-    if (before != null) {
-      list.remove(before);
-    }
-  }
-
-  private void detach(Subscription subscriber) {
-    SubscriptionFilter filter = subscriber.stored.filter();
-    loop.counters().increment(Counter.SUBSCRIPTIONS_ENDED);
-    if (filter.kind() == SubscriptionFilter.Kind.REPLAY) {
-      replaysOfLoop.remove(requireNonNull(replays.remove(filter)));
-      if (replays.isEmpty()) {
-        outbound.onReplays(null);
-      }
-      return;
-    }
-    if (filter.isShared()) {
-      loop.counters().increment(Counter.SHARED_SUBSCRIPTIONS_ENDED);
-      tree.leave(subscriber);
-      dispatchers.onMembers(filter);
-      return;
-    }
-    SubscriptionList list = tree.attach(filter.filter(), loop.index(), session.isPersistent());
-    list.remove(subscriber);
-    if (list.size() == 0) {
-      tree.detach(filter.filter(), loop.index(), session.isPersistent());
-    }
   }
 }

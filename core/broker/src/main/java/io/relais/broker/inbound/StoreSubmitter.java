@@ -1,0 +1,238 @@
+package io.relais.broker.inbound;
+
+import io.relais.broker.AckLevel;
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.PauseReason;
+import io.relais.broker.client.SessionStatus;
+import io.relais.broker.count.Counter;
+import io.relais.broker.inbound.PublishAcks.Owed;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.ChosenMembers;
+import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.Route;
+import io.relais.broker.tenant.Tenant;
+import io.relais.cluster.Lane;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import io.relais.storage.Command;
+import io.relais.storage.DropReason;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Submits a publisher's messages to the store, and acknowledges or refuses each message according
+/// to the outcome.
+///
+/// Owner: the session's loop. Created for the first message that needs the store or another node.
+/// Limits: the tenant's storage quota, and the limits of [PublishAcks].
+final class StoreSubmitter {
+  private final SessionStatus session;
+  private final ConnectionControl connection;
+  private final Loop loop;
+  private final Distributor distributor;
+  private final String clientId;
+  private final boolean v5;
+  private final boolean persistent;
+  private final PublishPaths paths;
+  private final PublishAcks acks;
+  private final PublishObserver observer;
+
+  private Lane.@Nullable Series series;
+
+  StoreSubmitter(
+      SessionStatus session,
+      ConnectionControl connection,
+      Distributor distributor,
+      PublishPaths paths,
+      PublishAcks acks,
+      PublishObserver observer) {
+    this.session = session;
+    this.connection = connection;
+    this.loop = session.loop();
+    this.distributor = distributor;
+    this.clientId = session.clientId();
+    this.v5 = session.client().version().isV5();
+    this.persistent = session.isPersistent();
+    this.paths = paths;
+    this.acks = acks;
+    this.observer = observer;
+  }
+
+  /// Sends the message to the store, which puts it into the queues of persistent sessions. With QoS
+  /// 2, and in a cluster, the other subscribers also get it only after it is stored.
+  ///
+  /// @param unmatched whether it is certain that the message has no subscribers
+  void store(Delivery delivery, Route route, ChosenMembers members, boolean unmatched, Owed owed) {
+    Message message = delivery.message();
+    if (refuseIfTenantIsFull(message, route, owed)) {
+      return;
+    }
+
+    var append =
+        new Command.Append(
+            message,
+            clientId,
+            session.epoch(),
+            trackedId(owed),
+            members.served(loop.node()),
+            route.arrivalMillis());
+    Consumer<Outcome> stored =
+        outcome -> {
+          if (outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
+            distributor.chooseWhereQueueEnded(message, members, appended);
+          }
+          onStored(outcome, message, unmatched, owed);
+        };
+    paths.append(append, series(owed), route, members, owed.trace(), stored);
+    observer.onSubmitted(route, owed.trace());
+    if (owed.isAhead()) {
+      acks.acknowledgeAhead(owed, acks.successReason(unmatched));
+    }
+  }
+
+  /// Sends a delayed message to the store, which publishes it later.
+  void delay(Delivery delivery, Route route, DelayedTopic delayed, Owed owed) {
+    long delayMillis = delayed.seconds() * 1000;
+    // The expiry starts when the message is published.
+    Message message = delivery.message().delayed(delayed.topic(), delayMillis);
+    if (refuseIfTenantIsFull(message, route, owed)) {
+      return;
+    }
+    long atMillis = loop.nowMillis() + delayMillis;
+    loop.lane()
+        .submit(
+            new Command.Delay(message, atMillis, clientId, session.epoch(), trackedId(owed)),
+            outcome -> onStored(outcome, message, false, owed));
+    if (owed.isAhead()) {
+      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
+    }
+  }
+
+  /// The store would accept the message, so this answers in its place.
+  private boolean refuseIfTenantIsFull(Message message, Route route, Owed owed) {
+    Tenant tenant = session.tenant();
+    if (tenant == null || !owed.survives()) {
+      return false;
+    }
+    boolean isDeletion = isDeletion(message, route, tenant);
+    if (!isDeletion) {
+      evictFor(message, tenant);
+    }
+    String full = tenant.submit(message.bytes(), isDeletion);
+    if (full == null) {
+      return false;
+    }
+    if (owed.isAhead()) {
+      acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
+    }
+    var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
+    if (v5 || owed.qos() == 0 || owed.isAhead()) {
+      answer(refused, message, false, owed);
+    } else { // its connection ends, after the acknowledgements of what came before
+      connection.pause(PauseReason.ANSWER);
+      acks.whenNext(() -> answer(refused, message, false, owed));
+    }
+    return true;
+  }
+
+  private void evictFor(Message message, Tenant tenant) {
+    long bytes = tenant.planEviction(message.bytes());
+    if (bytes > 0) {
+      loop.lane()
+          .submit(
+              new Command.Evict(tenant.settings().mount().prefix(), bytes),
+              outcome ->
+                  tenant.onEvicted(
+                      bytes, outcome instanceof Outcome.QueueDropped(int count) ? count : 0));
+    }
+  }
+
+  /// A full tenant can still delete its retained messages, but not fill its queues that way.
+  private static boolean isDeletion(Message message, Route route, Tenant tenant) {
+    return message.retain()
+        && message.payload().length == 0
+        && route.delayed() == null
+        && (!route.isDurable(message.qos()) || tenant.hasReserveLeft());
+  }
+
+  /// A 3.x client learns of a refusal only by losing its connection. It then sends the message
+  /// again, and all that followed it.
+  private Lane.@Nullable Series series(Owed owed) {
+    if (v5 || owed.qos() == 0 || owed.isAhead()) {
+      return null;
+    }
+    if (series == null) {
+      series = new Lane.Series();
+    }
+    return series;
+  }
+
+  /// The packet ID that the store must remember until PUBREL arrives; 0: none.
+  private int trackedId(Owed owed) {
+    return persistent && owed.qos() == 2 ? owed.packetId() : 0;
+  }
+
+  /// The store has answered.
+  ///
+  /// @param unmatched whether the route had no subscribers
+  private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
+    assert loop.inEventLoop();
+    Tenant tenant = session.tenant();
+    if (tenant != null && owed.survives()) {
+      tenant.onStored(message.bytes());
+    }
+    answer(outcome, message, unmatched, owed);
+  }
+
+  private void answer(Outcome outcome, Message message, boolean unmatched, Owed owed) {
+    observer.onStored(outcome, owed.trace());
+    if (owed.isAhead()) {
+      if (outcome instanceof Outcome.Refused refused) {
+        loop.dropped(refused.cause(), null, message, owed.qos());
+      }
+      acks.onCaughtUp();
+      return;
+    }
+    if (!session.isOpen()) {
+      return;
+    }
+    switch (outcome) {
+      case Outcome.Appended appended -> {
+        if (owed.qos() > 0) {
+          boolean nobody = unmatched && !appended.duplicate() && appended.matched() == 0;
+          acks.complete(owed, acks.successReason(nobody), level(owed, appended));
+        }
+      }
+      case Outcome.Refused refused -> onRefused(refused, message, owed);
+      default -> throw new IllegalStateException("A message came to " + outcome);
+    }
+  }
+
+  private void onRefused(Outcome.Refused refused, Message message, Owed owed) {
+    if (refused.reason() == ReasonCode.SESSION_TAKEN_OVER) {
+      return; // the connection is about to end; no ack that is not true
+    }
+    loop.counters().increment(Counter.PUBLISH_REFUSED);
+    loop.dropped(refused.cause(), null, message, owed.qos());
+    observer.onRefused(message.topic(), refused.reason(), refused.why());
+    if (owed.qos() > 0 && !v5) {
+      connection.closeRefused(refused.reason(), refused.why());
+    } else if (owed.qos() > 0) {
+      Properties why = Properties.builder().add(Property.REASON_STRING, refused.why()).build();
+      acks.complete(owed, refused.reason(), why);
+    }
+  }
+
+  /// The level that was reached, if the client asked for it.
+  private Properties level(Owed owed, Outcome.Appended appended) {
+    if (owed.asked() == null) {
+      return Properties.NONE;
+    }
+    boolean survives = owed.survives() || appended.matched() > 0;
+    return (survives ? paths.storedLevel() : AckLevel.RECEIVED).answer();
+  }
+}
