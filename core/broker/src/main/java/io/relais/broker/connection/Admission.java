@@ -51,7 +51,7 @@ public final class Admission {
   private final Loop loop;
   private final Connection connection;
   private @Nullable Client client; // from CONNECT on
-  private @Nullable Login login; // until CONNACK; for good if the client may authenticate again
+  private @Nullable Login login; // dropped at CONNACK, unless the client may re-authenticate
   private @Nullable Tenant tenant;
   private boolean isCountedByTenant;
   private boolean policyAsked;
@@ -71,7 +71,7 @@ public final class Admission {
     this.connection = connection;
   }
 
-  /// Null before CONNECT. Before the login, nobody has checked who it is.
+  /// Null before CONNECT. The identity is unverified until the login succeeds.
   @Nullable Client client() {
     return client;
   }
@@ -97,7 +97,7 @@ public final class Admission {
     loop.updateTime();
     if (refuseIfBanned(rules.bans().now().ofAddress(peer.address(), loop.nowMillis()))
         || refuseIfTooFast(rates.exceededBeforeLogin(asking, loop.nowMillis()))) {
-      return; // before anybody else is asked, or a password is hashed
+      return; // before querying an authentication source or hashing a password
     }
 
     login = new Login(authentication, loop, connection);
@@ -211,7 +211,7 @@ public final class Admission {
   private void limitRates() {
     if (client != null && !connection.isOfBridge()) {
       PacketReader reader = connection.reader();
-      reader.limitBy(null); // first: the client may have what it used until now
+      reader.limitBy(null); // release first, so that the client can reuse its previous allowance
       reader.limitBy(rates.throttle(client, loop.index(), loop.nowMillis()));
     }
   }
@@ -259,7 +259,7 @@ public final class Admission {
     }
   }
 
-  /// Ends the connection if the client now belongs elsewhere.
+  /// Ends the connection if the client's tenant has changed.
   private boolean leavesTenant(Client now) {
     if (!policyAsked
         || rules.tenancy().place(now) instanceof Tenancy.Placed placed
@@ -332,7 +332,7 @@ public final class Admission {
     askAgain();
   }
 
-  /// These users have other groups, or were deleted.
+  /// The groups of these users have changed, or the users were deleted.
   public void onUsersChanged(Set<String> usernames) {
     assert loop.inEventLoop();
     Client known = client;

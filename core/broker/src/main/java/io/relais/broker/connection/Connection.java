@@ -55,10 +55,10 @@ import org.slf4j.LoggerFactory;
 public final class Connection extends ChannelInboundHandlerAdapter implements SessionConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-  /// How long the store can be silent before clients are refused.
+  /// How long the store may be unresponsive before clients are refused.
   static final long CONNECT_STORE_MILLIS = Store.SILENCE_MILLIS_MAX;
 
-  /// How long the store can be silent before publishers are disconnected.
+  /// How long the store may be unresponsive before publishers are disconnected.
   private static final long PUBLISH_STORE_MILLIS = 30_000;
 
   static final String NO_MAJORITY = "this node cannot reach a majority of its cluster";
@@ -167,7 +167,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
       return;
     }
     if (outbox().isFullOfAnswers()) {
-      reader.pause(PauseReason.OUTPUT); // a client that does not take its acks has to wait
+      reader.pause(PauseReason.OUTPUT); // backpressure on a client that does not read its acks
     } else if (loop.isOverloaded()) {
       reader.pause(PauseReason.RELIEF);
       loop.hold(() -> resume(PauseReason.RELIEF));
@@ -302,7 +302,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
     if (packet instanceof Packet.Connect said && life.phase() == Phase.WAITING) {
       replies.onConnect(said);
       trace.onConnect(Opening.client(said, said.clientId(), peer()), said.username());
-      trace.received(array, at, end); // until now nobody could watch this client
+      trace.received(array, at, end); // the client could not be traced before CONNECT
     }
     trace.tell(Direction.IN, packet, replies.version(), end - at);
     switch (packet) {
@@ -387,7 +387,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
     }
   }
 
-  /// Closes the connection because others need the memory of its incomplete packet.
+  /// Closes the connection because other connections need the memory of its incomplete packet.
   void onCrowdedOut() {
     assert loop.inEventLoop();
     boolean open = life.isOpen();
@@ -471,8 +471,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
     return via.isOfBridge();
   }
 
-  /// Lets the system find out whether a client is dead that has no keep alive. Others may sleep for
-  /// longer than it would wait.
+  /// Enables TCP keepalive to detect a dead client that has no MQTT keep-alive. Other clients do
+  /// not get TCP keepalive, because they may sleep for longer than its timeout.
   void probeWhileSilent() {
     if (channel.isActive()) {
       channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);

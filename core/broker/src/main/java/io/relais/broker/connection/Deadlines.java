@@ -18,8 +18,8 @@ final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
   /// How long the client may take to close the connection after our last packet.
   private static final long CLOSE_MILLIS = 2_000;
 
-  /// The same while somebody waits for the store to release the session, as a client does that is
-  /// sent to another node.
+  /// Replaces [#CLOSE_MILLIS] while a caller waits for the store to release the session, for
+  /// example when the client is redirected to another node.
   private static final long RELEASE_MILLIS = 5_000;
 
   /// How long we handle the remaining packets of a client that has closed the connection. Rate
@@ -38,13 +38,13 @@ final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
   private final Wheel wheel;
   private final Connection connection;
   private final long openedMillis;
-  private final int connectMillis; // that are left for CONNECT
-  private long loginEndsMillis = Long.MAX_VALUE; // until then the client's credentials are valid
-  private long endBeganMillis; // of the client's input, or of the connection
-  private long lastSignMillis; // of life
+  private final int connectMillis; // the time left for CONNECT
+  private long loginEndsMillis = Long.MAX_VALUE; // when the client's credentials expire
+  private long endBeganMillis; // when the client's input ended, or closing began
+  private long lastSignMillis; // the client's last activity
   private int bytesSinceSign;
   private int keepAliveSeconds;
-  private long outputTakenBytes; // when this was last looked at
+  private long outputTakenBytes; // at the last call of `takesOutput`
 
   /// @param connectMillis the time that is left for CONNECT
   Deadlines(Loop loop, Wheel wheel, Connection connection, int connectMillis) {
@@ -97,7 +97,7 @@ final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
   void onOpen(int keepAliveSecondsOfClient) {
     keepAliveSeconds = keepAliveSecondsOfClient;
     onSignOfLife(); // until now the client waited for us
-    // The wheel checks this connection when the time for CONNECT ends. That may be too late.
+    // The timer wheel next checks this connection at the connect timeout, which may be too late.
     if (deadlineMillis() < connectEndsMillis() || loop.nowMillis() >= connectEndsMillis()) {
       wheel.add(this, loop.nowMillis());
     }
@@ -157,10 +157,10 @@ final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
           .life()
           .disconnect(ReasonCode.NOT_AUTHORIZED, "what the client logged in with has expired");
     } else if (reader.isPaused() && (!reader.isPausedByClient() || takesOutput())) {
-      lastSignMillis = loop.nowMillis(); // it is us who do not read
+      lastSignMillis = loop.nowMillis(); // the broker paused reading, so the client is not idle
       wheel.add(this, loop.nowMillis());
     } else if (connection.outbox().stalledMillis() < keepAliveSeconds * 1000L) {
-      // It is still reading, and may wait for the end of a message before it sends anything.
+      // The client is still reading, and may send nothing until it has the whole message.
       lastSignMillis = loop.nowMillis() - keepAliveSeconds * 1000L;
       wheel.add(this, loop.nowMillis());
     } else {

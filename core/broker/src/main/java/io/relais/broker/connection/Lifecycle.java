@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class Lifecycle implements SessionConnection.Termination {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
-  /// How long a client that is sent away waits for the store, which may have no majority.
+  /// How long a disconnect for maintenance waits for the store, which may have no majority.
   private static final long RELEASE_MILLIS = 3_000;
 
   /// A connection never returns to an earlier phase, but may skip one.
@@ -112,12 +112,12 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// The same from any thread.
+  /// Like [#goOn], but callable from any thread.
   void whileOpening(Consumer<Opening> then) {
     loop.eventLoop().execute(() -> goOn(then));
   }
 
-  /// The same after some time. A connection that closes frees what the task holds at once.
+  /// Like [#goOn], but after a delay. Closing the connection cancels the task and frees its memory.
   void goOnAfter(long millis, Runnable then) {
     var timer =
         loop.eventLoop().schedule(() -> goOn(unused -> then.run()), millis, TimeUnit.MILLISECONDS);
@@ -159,7 +159,7 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   /// The access rules do not let the client connect.
   ///
-  /// @param rule which one decided. The client does not learn that
+  /// @param rule the deciding rule, which is not revealed to the client
   void refuseByRule(String why, String rule) {
     logRefusal(ReasonCode.NOT_AUTHORIZED, why + ": " + rule);
     sendRefusal(ReasonCode.NOT_AUTHORIZED, why, Properties.builder());
@@ -172,7 +172,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     sendRefusal(e.reason(), null, Properties.builder());
   }
 
-  /// There was no CONNECT, so the client could not read an answer.
+  /// Closes without a response, because a client that sent no CONNECT could not parse one.
   void closeStranger(ReasonCode reason, Cause cause) {
     logRefusal(reason, cause);
     closeNow();
@@ -190,7 +190,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     closeNow();
   }
 
-  /// Health checks leave without a byte, so that is not told.
+  /// Health checks disconnect without sending a byte, so such connections are not logged.
   private void logIfLeftEarly() {
     if (isOpening()) {
       logRefusal(null, Cause.LEFT_BEFORE_CONNACK);
@@ -248,8 +248,8 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// Closes the connection of a 3.x client, because its message was refused. An acknowledgement of
-  /// 3.x cannot say that.
+  /// Closes the connection of an MQTT 3.x client whose message was refused, because 3.x
+  /// acknowledgements cannot report an error.
   void closeRefused(ReasonCode reason, String why) {
     LOG.debug("{} is closed: {} ({})", connection, why, reason);
     connection.trace().note("is disconnected: " + why);
@@ -279,7 +279,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   ///
   /// @param newExpirySeconds the new expiry of the session; -1: unchanged
   void onDisconnect(ReasonCode said, long newExpirySeconds) {
-    connection.outbox().resume(); // what the client is owed for the packets before
+    connection.outbox().resume(); // send the pending responses to earlier packets
     if (said == ReasonCode.SUCCESS) { // [MQTT-3.14.4-3]
       closeNow(ReasonCode.SUCCESS, Command.Parting.GOODBYE, newExpirySeconds);
     } else {
@@ -346,7 +346,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     PacketReader reader = connection.reader();
     if (reader.hasInputLeft() && !reader.isPausedFor(PauseReason.RATE)) {
       connection.claim().whenEnded(then);
-      reader.endInput(); // what the client sent before it came back still counts
+      reader.endInput(); // packets sent before the reconnect are still handled
       return;
     }
     end(ReasonCode.SESSION_TAKEN_OVER, then);
@@ -380,7 +380,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     sendTo(cluster == null ? null : cluster.otherServer(), "this node is draining");
   }
 
-  /// The same with a chosen Server Reference.
+  /// Like [#sendAway], with an explicit Server Reference.
   public void sendTo(@Nullable String other, String why) {
     Properties.Builder properties = Properties.builder();
     if (other != null) {

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 /// Finds out who the client is: by user name and password, by its certificate, or with an exchange
 /// of AUTH packets. The client can repeat such an exchange while it is connected.
 ///
-/// Owner: the connection's loop. The answers of authentication sources arrive there too.
+/// Owner: the connection's loop. Responses from authentication sources are handled there too.
 final class Login {
   private static final long RETRY_MILLIS_MAX = 1_000;
 
-  /// No budget counts the data of an AUTH packet while it waits for room.
+  /// The largest AUTH data that is retried, because no memory budget covers it during the wait.
   private static final int RETRIED_BYTES_MAX = 1_024;
 
   private final Authentication authentication;
@@ -36,7 +36,7 @@ final class Login {
   private @Nullable String givenName;
   private @Nullable Exchange exchange;
   private byte @Nullable [] lastData; // for the CONNACK
-  private boolean thinking; // a source has not answered the client's last AUTH
+  private boolean thinking; // an authentication source is still processing the last AUTH
 
   Login(Authentication authentication, Loop loop, Connection connection) {
     this.authentication = authentication;
@@ -46,8 +46,8 @@ final class Login {
 
   /// Starts the login. It ends with a call to [Admission#onLoggedIn] or [Admission#refuseLogin].
   ///
-  /// @param certificateName the user name from the client's certificate; null: the certificate is
-  ///   not used for that
+  /// @param certificateName the user name from the client's certificate; null: the certificate does
+  ///   not supply the user name
   void begin(Client asking, Packet.Connect said, @Nullable String certificateName) {
     givenName = said.username();
     method = said.properties().string(Property.AUTHENTICATION_METHOD);
@@ -121,15 +121,15 @@ final class Login {
     }
   }
 
-  /// Whether the client has time left to wait for room. If it were refused, it would come back with
-  /// another handshake.
+  /// Whether the login deadline leaves time to retry while authentication is at capacity. A refused
+  /// client would reconnect, which costs another handshake.
   private boolean mayWait() {
     loop.updateTime();
     return connection.life().isOpening()
         && loop.nowMillis() + 2 * RETRY_MILLIS_MAX < connection.deadlines().deadlineMillis();
   }
 
-  /// After a random time, so that those who came together do not ask together again.
+  /// Retries after a random delay, so that clients that connected together do not retry together.
   private void retry(Runnable question) {
     long millis = ThreadLocalRandom.current().nextLong(RETRY_MILLIS_MAX / 10, RETRY_MILLIS_MAX);
     connection.life().goOnAfter(millis, question);
@@ -172,7 +172,7 @@ final class Login {
           return;
         }
         admission().onReauthenticated(known);
-        if (life.isOpen()) { // else the client may not be here as who it is now
+        if (life.isOpen()) { // otherwise the client's new identity was refused
           connection.replies().answer(auth(ReasonCode.SUCCESS, data));
         }
       }
@@ -258,7 +258,7 @@ final class Login {
     return new Packet.Auth(reason, properties.build());
   }
 
-  /// The user name in CONNECT, which nobody may have checked.
+  /// The user name in CONNECT, which may be unverified.
   @Nullable String givenName() {
     return givenName;
   }

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Builds what exists once for each loop, and keeps its timers running. [Connection] and [Session]
-/// pass these objects on to their parts. Operators reach them with a task on the loop.
+/// Builds the per-loop components and runs their timers. [Connection] and [Session] pass the
+/// components on to their parts. Admin operations access them through a task on the loop.
 ///
 /// Owner: none, immutable. The parts belong to the loop.
 public record LoopParts(

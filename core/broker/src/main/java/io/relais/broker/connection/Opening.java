@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /// Handles CONNECT, up to CONNACK. Read this class from top to bottom: it checks limits, then
 /// whether the client may connect ([Admission]), then its will, then claims its session
-/// ([SessionClaim]), and finally sends CONNACK. Each step starts the next one. Some must first wait
-/// for an answer.
+/// ([SessionClaim]), and finally sends CONNACK. Each step starts the next one. Some steps are
+/// asynchronous.
 ///
 /// Owner: the connection's loop, until CONNACK or the end of the connection.
 final class Opening {
@@ -97,7 +97,7 @@ final class Opening {
     this.connect = connect;
   }
 
-  /// The client as it describes itself. Nobody has checked that yet.
+  /// The unverified identity that the client claims in CONNECT.
   static Client client(Packet.Connect said, String clientId, Peer peer) {
     return new Client(
         clientId,
@@ -111,7 +111,7 @@ final class Opening {
         peer.forwarded());
   }
 
-  /// The same for this CONNECT. Its client ID may be empty.
+  /// The unverified identity from this CONNECT. The client ID may be empty.
   Client asking() {
     return client(connect, connect.clientId(), peer);
   }
@@ -208,7 +208,7 @@ final class Opening {
 
   void onAdmitted() {
     Client client = client();
-    // The listener may have made the user name its ID.
+    // The listener may have replaced the client ID with the user name.
     String problem =
         rules.tenancy().settings().withUsernameAsId().contains(client.listener())
             ? problemWithId(client.ownId())
@@ -346,8 +346,8 @@ final class Opening {
 
   // ---- the session
 
-  /// @param will the one to store. The session keeps asking the policy about the one before
-  ///   interceptors
+  /// @param will the will to store. The session's later policy checks use the will as it was before
+  ///   interception
   private void takeSession(Packet.@Nullable Will will) {
     if (store.silentMillis() >= Connection.CONNECT_STORE_MILLIS) {
       life.refuseForMaintenance(ReasonCode.SERVER_UNAVAILABLE, Connection.NO_MAJORITY);

@@ -50,8 +50,8 @@ final class PacketReader {
   private Source source = Source.OPEN;
   private int pauses; // bits of PauseReason
   private int packetBytesMax;
-  private boolean handling; // packets, further up the stack
-  private boolean stopped; // reading the socket
+  private boolean handling; // packets are being handled further up the call stack
+  private boolean stopped; // socket reads are disabled
 
   PacketReader(
       Loop loop,
@@ -185,8 +185,8 @@ final class PacketReader {
   void pause(PauseReason reason) {
     assert loop.inEventLoop();
     pauses |= reason.bit;
-    // Most clients are silent until they have their answer, and to stop and start the socket takes
-    // two system calls. So it stops only if more arrives.
+    // Most clients send nothing until they get their response, and disabling and enabling reads
+    // takes two system calls. So reads are disabled only if more input arrives.
     if (reason != PauseReason.ANSWER && reason != PauseReason.WRITE) {
       stopSocket();
     }
@@ -245,7 +245,7 @@ final class PacketReader {
       return;
     }
     if (connection.claim().isAwaited()) {
-      life.disconnect(ReasonCode.SESSION_TAKEN_OVER, null); // which does not wait for rates
+      life.disconnect(ReasonCode.SESSION_TAKEN_OVER, null); // takeovers do not wait for rate limits
       return;
     }
     loop.counters().increment(Counter.RATE_LIMITED_READS);
@@ -291,7 +291,7 @@ final class PacketReader {
     if (wasOpen) {
       loop.updateTime();
       connection.deadlines().onEndBegan();
-      resume(PauseReason.OUTPUT); // few answers are left to send
+      resume(PauseReason.OUTPUT); // few responses are left to send
     }
     life.endIfHandled();
   }

@@ -26,7 +26,7 @@ final class Replies {
   private final ConnectionTrace trace;
   private ProtocolVersion version = ProtocolVersion.MQTT_3_1_1;
   private int packetBytesMax = Integer.MAX_VALUE;
-  private boolean explains = true; // the client wants to know what went wrong
+  private boolean explains = true; // the client's Request Problem Information
   private boolean closed;
 
   Replies(Outbox outbox, ConnectionTrace trace) {
@@ -53,9 +53,10 @@ final class Replies {
     explains = properties.intValue(Property.REQUEST_PROBLEM_INFORMATION, 1) == 1;
   }
 
-  /// CONNECT is malformed. Only a client that can read the answer gets one.
+  /// Chooses the protocol version for refusing a malformed CONNECT. Only a client that can parse
+  /// the response gets one.
   ///
-  /// @param level the protocol level in CONNECT, which may not exist
+  /// @param level the protocol level in CONNECT, which may be invalid
   void onMalformedConnect(int level) {
     version =
         switch (level) {
@@ -74,7 +75,7 @@ final class Replies {
   boolean refuse(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
     if (!version.isV5()) {
       if (why != null) {
-        trace.note("refused: " + why); // since CONNACK does not say it
+        trace.note("refused: " + why); // a 3.x CONNACK has no reason string
       }
       return reason.connackCodeV3() > 0
           && answer(new Packet.Connack(false, reason, Properties.NONE));

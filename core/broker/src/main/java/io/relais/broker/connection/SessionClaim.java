@@ -31,7 +31,7 @@ final class SessionClaim {
     TAKING,
     /// The connection has the session.
     HELD,
-    /// The connection has ended while it was waiting. It releases the session as soon as it has it.
+    /// The connection ended while waiting. The session is released once the claim completes.
     GIVEN_UP,
     ENDED
   }
@@ -157,7 +157,7 @@ final class SessionClaim {
         properties.longValue(Property.MESSAGE_EXPIRY_INTERVAL, -1));
   }
 
-  /// Whether a property of a will is not forwarded as it is.
+  /// Whether a will property is a time interval, which is not forwarded unchanged.
   static boolean isAboutTime(Properties.Entry entry) {
     return entry.property() == Property.WILL_DELAY_INTERVAL
         || entry.property() == Property.MESSAGE_EXPIRY_INTERVAL;
@@ -168,8 +168,8 @@ final class SessionClaim {
       wanted.open(claimed);
     }
     if (stage == Stage.GIVEN_UP) {
-      // The client was never accepted, so its will does not count. But if the claim has dropped an
-      // earlier will, this one must tell that the client is gone.
+      // The client was never accepted, so its will is discarded. But if the claim dropped an
+      // earlier will, the new will must be published to announce that the client is gone.
       if (!(outcome instanceof Outcome.Claimed claimed && claimed.droppedWill())) {
         parting = Command.Parting.GOODBYE;
       }

@@ -14,7 +14,7 @@ import io.relais.broker.loop.LoopBudgets;
 final class UnfinishedInput implements HeldMemory.Holder {
   private static final byte[] NONE = {};
   private static final int SPARE_BYTES = 256;
-  private static final int BEHIND_BYTES = 64 * 1024; // one read may bring this much of what follows
+  private static final int BEHIND_BYTES = 64 * 1024; // a read may go this far past the packet
   static final int FREE_BYTES = 1024;
 
   private final BufferPool buffers;
@@ -142,8 +142,8 @@ final class UnfinishedInput implements HeldMemory.Holder {
     return hold(array.length);
   }
 
-  /// The client is connected. From now on, its input counts as that of a connected client, and
-  /// other memory no longer counts.
+  /// The client is connected. From now on, its input is charged to the budget for connected
+  /// clients, and the memory from [#holdBesides] no longer counts.
   ///
   /// @return false if there is not enough memory. Then the connection ends
   boolean onOpen() {
@@ -179,7 +179,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
 
   /// Releases everything.
   ///
-  /// @param isRead whether a caller is still reading the array, so that nobody else may borrow it
+  /// @param isRead whether a caller is still reading the array, which then must not be reused
   void end(boolean isRead) {
     besides = 0;
     if (isRead) {

@@ -89,7 +89,7 @@ final class Backlog {
     return qos == 0 ? ofQos0 : ofQos1And2;
   }
 
-  /// @param besidesLimit how many more messages than the limit may wait
+  /// @param besidesLimit how many messages may wait in excess of the limit
   /// @return false if the message was dropped, because there is no room for it
   boolean add(Waiting waiting, int besidesLimit) {
     while (size() - besidesLimit >= settings.limits().queueMessages() || !hasBytesFor(waiting)) {
@@ -140,8 +140,8 @@ final class Backlog {
     return of(qos).peek();
   }
 
-  /// Keeps a message that was sent to a member of a shared group, so that another one can get it.
-  /// Without room, it is lost if this member leaves.
+  /// Keeps a message that was sent to a member of a shared group, for redelivery to another member.
+  /// If the backlog is full, the message is not kept, and is lost if this member leaves.
   void keep(long sequence, Waiting sent) {
     if (hasBytesFor(sent)) {
       if (unacknowledged == NONE_KEPT) {

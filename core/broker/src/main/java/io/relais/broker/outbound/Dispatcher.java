@@ -44,11 +44,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In a cluster, each node has a dispatcher for its own members, and the store decides which node
 /// gets an entry. So a command moves QoS 1 entries for transient members too. The nodes take turns
-/// with new entries. What is still there after a while, each node tries to get.
+/// with new entries. If an entry is still queued after a delay, every node tries to claim it.
 ///
-/// The dispatcher keeps some entries in memory. All entries below `next` are either in memory, on
-/// the way to a member, or finished. If it is *behind*, the store has more entries from `next` on.
-/// So it can drop the last entries from memory at any time, and read them again later.
+/// The dispatcher caches some entries in memory. All entries below `next` are cached, assigned to a
+/// member, or finished. While `behind` is set, the store has more entries from `next` on. So the
+/// dispatcher can evict the last entries at any time, and read them again later.
 ///
 /// Owner: its loop. Any thread may call the methods under *any thread*. Limits: a member's
 /// [GroupMember#credit()]; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if no
@@ -75,18 +75,18 @@ final class Dispatcher {
 
   private final TreeMap<Long, QueueEntry> held = new TreeMap<>(); // by sequence
   private long heldBytes;
-  private final Set<Long> out = new HashSet<>(); // given away, or about to be removed
+  private final Set<Long> out = new HashSet<>(); // assigned to a member, or about to be removed
   private long next;
   private boolean behind = true;
   private boolean reading;
   private boolean looksAgain;
   private long othersFrom = NONE; // the first entry that was left to other nodes
   private long deniedFrom = NONE; // the first entry that no member accepts
-  private long freshFrom; // other nodes have had time for the entries below this
-  private long lookedBelow; // `next` at the last look
-  private long earliest; // entry that was left for a page, since the last page was requested
+  private long freshFrom; // other nodes have had time to claim the entries below this sequence
+  private long lookedBelow; // `next` at the last recheck
+  private long earliest; // lowest sequence offered but not cached since the last page request
   private long latest;
-  private long leftBelow; // what waits below this ends with `left`; 0: nothing does
+  private long leftBelow; // entries below this are deleted when the group `left` ends; 0: none
   private @Nullable SharedGroup left;
   private boolean ending;
   private boolean ended;
@@ -139,7 +139,7 @@ final class Dispatcher {
     }
   }
 
-  /// The members or their rights have changed.
+  /// The members or their permissions have changed.
   void onMembers() {
     tell(
         () -> {
@@ -163,7 +163,7 @@ final class Dispatcher {
         });
   }
 
-  /// A member has more or less to do than before.
+  /// A member's load has changed.
   void onLoad() {
     if (starved) {
       starved = false;
@@ -171,7 +171,7 @@ final class Dispatcher {
     }
   }
 
-  /// Waits if the loop is far behind.
+  /// Blocks the caller if the dispatcher's loop is far behind.
   void onOffered(List<QueueEntry> entries, Inflow inflow) {
     arrived.add(() -> entries.forEach(this::takeUp));
     inflow.execute(loop, entries.stream().mapToLong(QueueEntry::bytes).sum(), this::run);
@@ -228,7 +228,7 @@ final class Dispatcher {
     if (isNew && behind) {
       earliest = Math.min(earliest, entry.sequence());
       latest = Math.max(latest, entry.sequence());
-      return; // it will be read
+      return; // a later page will contain the entry
     }
     if (isNew) {
       takeNext(entry);
@@ -312,7 +312,7 @@ final class Dispatcher {
       letGo();
       return;
     }
-    starved = true; // first: whoever gets room while we look wakes us again
+    starved = true; // set first, so that a member that gains room during the scan wakes us again
     Iterator<QueueEntry> waiting = held.values().iterator();
     while (waiting.hasNext()) {
       QueueEntry entry = waiting.next();
@@ -330,7 +330,7 @@ final class Dispatcher {
         } else if (named && willing.length == 0) {
           deniedFrom = Math.min(deniedFrom, entry.sequence()); // it stays in the store
         } else if (group.choosesByMessage() || willing != all) {
-          continue; // others may have room for what is theirs
+          continue; // later entries may go to other members, which may have room
         } else {
           break;
         }
@@ -345,7 +345,7 @@ final class Dispatcher {
     lookAgain();
   }
 
-  /// The members that can receive a message. It is the same array if all can.
+  /// The members that can receive a message. Returns the same array if all members can.
   private static Subscription[] accepting(Subscription[] members, Message message) {
     for (Subscription member : members) {
       if (!GroupMember.of(member).accepts(message, member.ids)) {
@@ -357,7 +357,8 @@ final class Dispatcher {
     return members;
   }
 
-  /// Checks again after a while if messages are waiting. So they do not depend on a single wake-up.
+  /// Schedules a recheck while entries are waiting, so delivery does not depend on a single
+  /// wake-up.
   private void lookAgain() {
     if (held.isEmpty() && othersFrom == NONE || looksAgain) {
       return;
@@ -472,7 +473,7 @@ final class Dispatcher {
     bring(removed, true);
   }
 
-  /// The entry is no longer in the queue. That may be true for others in memory too.
+  /// The entry is no longer in the queue, so other cached entries may be stale too.
   private void onMissing(GivenEntry one) {
     out.remove(one.entry().sequence());
     one.member().onTheWay--;
@@ -578,7 +579,7 @@ final class Dispatcher {
     }
     // Entries that were added after the page was read may already have been offered.
     behind = page.size() == PAGE_ENTRIES || bytes >= PAGE_BYTES || latest >= next;
-    if (earliest < next) { // it went in front of what this page begins with
+    if (earliest < next) { // an entry was inserted before the start of this page
       letGoFrom(earliest);
     }
   }

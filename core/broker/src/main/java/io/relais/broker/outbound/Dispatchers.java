@@ -80,7 +80,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     byFilter.values().forEach(Dispatcher::wake);
   }
 
-  /// A member has joined or left, here or on another node, or has other rights. Any thread.
+  /// A member on any node has joined or left, or its permissions have changed. Any thread.
   @Override
   public void onMembers(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);
@@ -89,7 +89,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// A member has more or less to do than before. Any loop.
+  /// A member's load has changed. Any loop.
   void onLoad(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {

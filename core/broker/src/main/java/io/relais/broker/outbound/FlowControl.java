@@ -46,8 +46,8 @@ public final class FlowControl {
     this.isPaced = isPaced;
   }
 
-  /// Whether a QoS 1 or 2 message may be sent. If only the pace forbids it, [Outbound#drain] runs
-  /// later.
+  /// Whether a QoS 1 or 2 message may be sent. If only pacing prevents sending, this schedules
+  /// [Outbound#drain].
   boolean hasRoom() {
     if (window.inFlight() >= windowMax || !window.hasFreeId()) {
       return false;
@@ -81,7 +81,7 @@ public final class FlowControl {
     return isPaced ? Math.min(room, pace.room()) : room;
   }
 
-  /// The free slots of the window that only the pace keeps from being used.
+  /// The number of free window slots that are unusable only because of pacing.
   int slotsWithheldByPace() {
     return pace.hasMeasuredRoom() ? 0 : windowMax - window.inFlight();
   }

@@ -8,12 +8,12 @@ import io.relais.storage.QueueEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An entry of a shared queue on its way to a member. A QoS 1 entry for a transient member stays in
-/// the store until the member acknowledges it or leaves. On a single node, it stays in the shared
-/// queue. In a cluster, a command has moved it into the queue of the session, so that no other node
-/// sends it too.
+/// An entry of a shared queue that is assigned to a member. A QoS 1 entry for a transient member
+/// stays in the store until the member acknowledges it or leaves. On a single node, the entry stays
+/// in the shared queue. In a cluster, a command has moved it into the session's queue, so that no
+/// other node sends it too.
 ///
-/// @param moved its sequence in the queue of the session; [#NOT_MOVED]: it is in the shared queue
+/// @param moved the sequence in the session's queue; [#NOT_MOVED]: still in the shared queue
 record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, long moved) {
   static final long NOT_MOVED = -1;
 
@@ -47,9 +47,9 @@ record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, 
         dispatcher, entry.sequence(), member, moved, mayLoseQueue ? entry.message() : null);
   }
 
-  /// What is left of an entry until the member acknowledges it. Used on the loop of the member.
+  /// The state kept for a sent entry until the member acknowledges it. Used on the member's loop.
   ///
-  /// @param message null if the store can return it, so that it takes no memory
+  /// @param message null, to save memory, if the store can requeue the message
   record Ticket(
       Dispatcher dispatcher,
       long sequence,
@@ -77,7 +77,7 @@ record GivenEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, 
         dispatcher.onReturned(sequence);
         return;
       }
-      // The store returns it when the session ends, unless the shared queue has ended before.
+      // The store requeues the entry when the session ends, if the shared queue still exists.
       SubscriptionFilter filter = member.stored.filter();
       Message kept = message;
       if (kept != null) {

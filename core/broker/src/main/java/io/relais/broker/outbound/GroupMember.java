@@ -65,7 +65,7 @@ public final class GroupMember {
 
   /// Whether a QoS 1 or 2 message is neither forbidden nor too large for the client. Any thread.
   ///
-  /// @param ids the subscription identifiers that it would have
+  /// @param ids the subscription identifiers that the PUBLISH would carry
   boolean accepts(Message message, int[] ids) {
     return !outbound.holdsBack(message.topic()) && outbound.writer().fits(message, ids);
   }
@@ -107,13 +107,13 @@ public final class GroupMember {
     if (mustReturn(assigned)
         || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned)
             == DeliveryOutcome.DROPPED) {
-      noteLoad(); // first, so that the entry does not come here again at once
+      noteLoad(); // first, so that the entry is not immediately reassigned to this member
       assigned.onNotSent();
     }
   }
 
-  /// Whether an entry of a named queue must go back, because the access rules have changed, or
-  /// because it has expired. The dispatcher then decides about it.
+  /// Whether an entry must return to its named queue, because the access rules have changed or the
+  /// message has expired. The dispatcher then decides what to do with the entry.
   boolean mustReturn(@Nullable GivenEntry assigned) {
     if (assigned == null || !assigned.isNamed()) {
       return false;
@@ -178,7 +178,7 @@ public final class GroupMember {
 
   // ---- load
 
-  /// The number of messages on the way to this client. Any thread.
+  /// The number of messages that are in flight or waiting for this client. Any thread.
   int load() {
     return load;
   }

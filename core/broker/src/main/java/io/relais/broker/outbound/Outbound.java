@@ -93,7 +93,7 @@ public final class Outbound implements Subscriber {
     this.persistent = session.isPersistent();
     int theirs = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
     boolean isBridge = clientId.startsWith(ConnectionControl.BRIDGE_PREFIX);
-    // A bridge keeps to the limit itself, except to look past refused messages.
+    // A bridge enforces the limit itself, and exceeds it only to read past refused messages.
     int windowMax = isBridge ? theirs : Math.min(theirs, settings.limits().maxInflight());
     boolean isPaced =
         settings.limits().inflightPacing() && !isBridge && !connect.has(Property.RECEIVE_MAXIMUM);
@@ -244,7 +244,7 @@ public final class Outbound implements Subscriber {
     return offerWith(delivery, copy.qos(delivery), copy.retain(delivery), copy.ids());
   }
 
-  /// Makes a message the current one of the loop.
+  /// Loads a message into the loop's reusable [Delivery].
   Delivery deliveryOf(Message message) {
     return distributor.delivery().of(message, loop.nowMillis());
   }
@@ -355,7 +355,7 @@ public final class Outbound implements Subscriber {
       }
     }
     long now = loop.nowMillis();
-    // What waits only for the pace must not be dropped for that.
+    // Pacing alone must not cause drops, so the backlog limit grows by the withheld slots.
     int besidesLimit = persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
     if (!backlog.add(
         new Waiting(delivery.message(), qos, retain, ids, member, from, now), besidesLimit)) {

@@ -4,7 +4,7 @@ import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Subscription;
 import io.relais.storage.QueueEntry;
 
-/// The subscriptions of a session that one copy of the current message is for.
+/// Merges a session's overlapping subscriptions that share one copy of the current message.
 ///
 /// Owner: the session's loop.
 final class Overlap {

@@ -9,20 +9,20 @@ package io.relais.broker.outbound;
 /// It is long for a distant client, and for a consumer that acknowledges after its work. These two
 /// need many messages in flight to keep up.
 ///
-/// Only messages after the latest answered one count. The client has read the others, even if it
-/// never acknowledges them.
+/// Only messages sent after the latest acknowledged message count toward the limit. The client has
+/// read the earlier messages, even if it never acknowledges them.
 ///
 /// Owner: the session's loop.
 final class Pace {
-  /// As many as mosquitto allows.
+  /// The minimum limit, equal to Mosquitto's in-flight limit.
   static final int LEAST = 20;
 
   static final long SILENCE_MILLIS = 1_000;
 
   private static final long INTERVAL_MILLIS_MIN = 250;
-  private static final long HEAD_BYTES = 32; // of a usual PUBLISH
+  private static final long HEAD_BYTES = 32; // header size of a typical PUBLISH
 
-  /// A probe stops the flow for one round trip, so the next one waits for this many.
+  /// A probe stops the flow for one round trip, so probes are this many round trips apart.
   private static final int ROUND_TRIPS_PER_PROBE = 10;
 
   private int sent; // these two may overflow, because only their difference counts
@@ -30,8 +30,8 @@ final class Pace {
   private long sentBytes;
   private long answeredBytes;
   private int limit = LEAST;
-  private long limitBytes; // beyond the least number
-  private int granted; // to a silent client
+  private long limitBytes; // applies only beyond `LEAST` messages
+  private int granted; // raised limit for a client that sends no acks
   private long silentSinceMillis;
 
   private int answersInInterval;
@@ -43,12 +43,12 @@ final class Pace {
   private boolean isProbing; // the next message waits until it has no others in front of it
   private long nextProbeMillis;
 
-  /// How many more may be sent, if they are small.
+  /// How many more messages may be sent, provided that they stay within the byte limit.
   int room() {
     return Math.max(0, Math.max(measuredLimit(), granted) - (sent - answered));
   }
 
-  /// Whether there is room without what [#onWaited] has granted.
+  /// Whether the measured limit has room, ignoring any increase by [#onWaited].
   boolean hasMeasuredRoom() {
     return sent - answered < measuredLimit();
   }
@@ -73,7 +73,7 @@ final class Pace {
   /// The client has finished with a message. At QoS 2, that is PUBCOMP, because many libraries give
   /// the message to the application only at PUBREL.
   void onAnswer(Window.Sent message, long nowMillis) {
-    if (nowMillis != lastAnswerMillis) { // a fast client sends hundreds of answers at once
+    if (nowMillis != lastAnswerMillis) { // a fast client sends hundreds of acks at once
       measure(message, nowMillis);
     }
     if (message.bytesSoFar > answeredBytes) {
@@ -85,8 +85,8 @@ final class Pace {
   }
 
   private void measure(Window.Sent message, long nowMillis) {
-    // The latency is at least the time for which this answer was the next one due, and at most the
-    // round trip. The two are equal for a message that had no others in front of it.
+    // The latency is at least the time for which this ack was the next one expected, and at most
+    // the round trip. The two are equal for a message that had no others in front of it.
     long roundTripMillis = nowMillis - message.millis;
     long dueMillis = nowMillis - Math.max(message.millis, lastAnswerMillis);
     latencyMillis = Math.max(latencyMillis, dueMillis);
@@ -112,8 +112,9 @@ final class Pace {
     }
   }
 
-  /// Messages wait, and the client has taken all that was sent. It may collect a batch before it
-  /// acknowledges any, so it gets more and more, until its next answer.
+  /// Called when messages are waiting and the socket has accepted all output. The client may
+  /// collect a batch before it acknowledges anything, so the limit keeps doubling until its next
+  /// ack.
   void onWaited(long nowMillis) {
     if (room() == 0 && nowMillis - silentSinceMillis >= SILENCE_MILLIS) {
       silentSinceMillis = nowMillis;
@@ -122,7 +123,8 @@ final class Pace {
     }
   }
 
-  /// How many messages the client is known to have read after this one; negative: not even this.
+  /// How many later messages the client is known to have read. Negative if the client is not known
+  /// to have read `message` itself.
   int readSince(Window.Sent message) {
     return answered - message.number;
   }

@@ -107,7 +107,7 @@ final class PublishWriter {
           seen.writeOwn(
               out, qos, retain, dup, packetId, ids, Math.abs(alias), alias > 0, packetBytesMax);
       if (written < 0 && alias < 0 && aliases != null) {
-        aliases.remove(delivery.topic()); // the client was never told
+        aliases.remove(delivery.topic()); // the client never received the alias
       }
     } else {
       written = seen.write(out, v5, qos, retain, dup, packetId, packetBytesMax);
@@ -124,8 +124,8 @@ final class PublishWriter {
   }
 
   /// An entry has several identifiers if it was queued before the store knew that the client wants
-  /// separate copies. It has only one packet ID, so the other copies have QoS 0. They go first, and
-  /// come again with the entry.
+  /// separate copies. The entry has only one packet ID, so the extra copies use QoS 0. They are
+  /// sent first, and are repeated whenever the entry is redelivered.
   ///
   /// @return false if the client gets all identifiers in one copy
   private boolean sendToFurtherIds(Delivery delivery, boolean retain, int[] ids) {

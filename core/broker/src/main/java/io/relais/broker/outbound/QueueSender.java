@@ -42,12 +42,12 @@ final class QueueSender implements Loop.Buffered {
   private final long aheadBytesMax;
   private long next; // sequence of the entry that is sent next
   private long knownEnd; // one past the newest entry that we know of
-  private long sentBelow; // an earlier connection sent these
+  private long sentBelow; // an earlier connection sent the entries below this sequence
   private long wokenEpoch; // wakes that came before the claim's outcome
   private long wokenSequence;
-  private boolean busy; // it waits for its turn, a page, a packet ID from the store or a policy
+  private boolean busy; // waiting for a read turn, a page, a packet ID from the store or a policy
   private int awaitedId; // the next entry waits until this packet ID is free; 0: none
-  private long inheritedBelow; // these were queued before this connection
+  private long inheritedBelow; // entries below this sequence were queued before this connection
   private long aheadBytes; // of the entries in flight
   private List<Sent> finished = List.of(); // those of `done` that have packet IDs
   private long[] done = {};
@@ -94,7 +94,7 @@ final class QueueSender implements Loop.Buffered {
     return Math.max(sentBelow, next);
   }
 
-  /// Whether entries wait that an earlier connection has sent.
+  /// Whether entries that an earlier connection sent are waiting for redelivery.
   boolean sendsAgain() {
     return next < Math.min(sentBelow, knownEnd);
   }
@@ -117,7 +117,7 @@ final class QueueSender implements Loop.Buffered {
 
   // ---- new entries
 
-  /// The store has added an entry before it answered the claim.
+  /// The store has added an entry before the outcome of the session claim arrived.
   void onEarlyWake(long epoch, long sequence) {
     wokenEpoch = epoch;
     wokenSequence = sequence + 1;
@@ -179,12 +179,12 @@ final class QueueSender implements Loop.Buffered {
       return;
     }
     for (QueueEntry entry : page) {
-      next = entry.sequence(); // those before it were dropped
+      next = entry.sequence(); // any skipped entries were dropped
       if (!canSend() || !send(entry)) {
         break;
       }
     }
-    if (page.isEmpty()) { // all of them were dropped
+    if (page.isEmpty()) { // all waiting entries were dropped
       next = Math.max(next, known);
       timer.onAllDropped();
       outbound.groupMember().noteLoad();
@@ -237,7 +237,7 @@ final class QueueSender implements Loop.Buffered {
     return true;
   }
 
-  /// @return false if it was dropped
+  /// @return false if the message was dropped
   private boolean write(QueueEntry entry, int packetId) {
     Message message = entry.message();
     boolean again = entry.sequence() < sentBelow; // [MQTT-3.3.1-1]
@@ -263,9 +263,9 @@ final class QueueSender implements Loop.Buffered {
     return true;
   }
 
-  /// An earlier message has the packet ID of this entry, and may never be acknowledged. The store
-  /// must know the new ID before the client does, so that it is the same after a reconnect. A
-  /// cluster that is not finalized refuses that, and the entry waits.
+  /// Assigns a new packet ID to an entry whose ID is held by an earlier message, which may never be
+  /// acknowledged. The new ID is stored before the client sees it, so that it survives a reconnect.
+  /// A cluster that is not finalized refuses the command, and the entry waits.
   private void renumber(long sequence) {
     busy = true;
     int packetId = Window.usualId(window.firstFree(sequence + Window.IDS / 2)); // not needed soon
@@ -318,7 +318,7 @@ final class QueueSender implements Loop.Buffered {
     List<Sent> withIds = finished;
     finished = List.of();
     // This need not be synced at once. If it is lost, the client gets the messages again with DUP.
-    // Their packet IDs are not reused before the answer.
+    // Their packet IDs are not reused until the store confirms the command.
     loop.lane()
         .submitLater(
             new Command.Acknowledge(session.clientId(), session.epoch(), sequences),

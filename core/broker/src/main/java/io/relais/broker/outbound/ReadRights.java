@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which topics a client may receive. Its SUBSCRIBE does not settle that: another user may have
-/// made the subscriptions of a resumed session, and permissions change.
+/// Decides which topics a client may receive. The check at SUBSCRIBE is not enough: another user
+/// may have made the subscriptions of a resumed session, and permissions change.
 ///
-/// Access rules answer at once, so they are asked for each message. Other policies may take time,
-/// so [#review] asks them for each subscription. A refused subscription stays, and gets nothing
-/// until a `SessionRecheck` allows it.
+/// Access rules are synchronous, so they are checked for each message. Other policies may be
+/// asynchronous, so [#review] queries them per subscription. A refused subscription is kept, but
+/// receives nothing until a `SessionRecheck` allows it.
 ///
 /// Owner: the session's loop. Any thread may call [#holdsBack].
 public final class ReadRights {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRights.class);
 
-  /// Which subscriptions a review asks about, and why.
+  /// Which subscriptions a review checks, and why.
   public enum Scope {
     /// All of them, while the client waits for its session.
     RESUME,
@@ -46,11 +46,11 @@ public final class ReadRights {
   private final SessionStatus session;
   private final ConnectionControl connection;
   private volatile @Nullable Predicate<String> readable; // topics; null: all
-  private volatile @Nullable TopicTree<Integer> allowed; // numbers of subscriptions; null: unused
+  private volatile @Nullable TopicTree<Integer> allowed; // subscriptions per filter; null: unused
   private volatile boolean isLimitedToAllowed;
   private volatile boolean hasFailed;
   private Set<SubscriptionFilter> refused = Set.of();
-  private @Nullable Review review; // that is running
+  private @Nullable Review review; // the review in progress
   private @Nullable String askedTopic;
   private Verdict askedVerdict = Verdict.DENY;
 
@@ -73,7 +73,7 @@ public final class ReadRights {
 
   // ---- messages
 
-  /// Sets whether [Policy#mayReceive] is asked for every message.
+  /// Sets whether [Policy#mayReceive] is called for every message.
   public void checkDelivery(boolean checks) {
     Policy policy = session.policy();
     Client client = session.client();
@@ -105,9 +105,9 @@ public final class ReadRights {
     return found[0];
   }
 
-  /// Decides about an entry of the session's queue, whose subscription may have ended.
+  /// Authorizes an entry of the session's queue. The entry's subscription may no longer exist.
   ///
-  /// @param isInherited whether it was there before this connection
+  /// @param isInherited whether the entry was queued before this connection
   /// @return LATER: call [#ask] first
   public Verdict ofQueued(String topic, boolean isInherited) {
     if (holdsBack(topic)
@@ -119,7 +119,7 @@ public final class ReadRights {
         : topic.equals(askedTopic) ? askedVerdict : Verdict.LATER;
   }
 
-  /// Asks whether the client could subscribe to a topic.
+  /// Checks whether the other policies would let the client subscribe to a topic.
   ///
   /// @param then runs later, unless a policy fails
   void ask(String topic, int qos, Runnable then) {
@@ -204,10 +204,10 @@ public final class ReadRights {
     }
   }
 
-  /// Asks the other policies about subscriptions. If a policy fails, the connection ends, except
-  /// with [Scope#REFUSED]. Only one review may run at a time.
+  /// Checks subscriptions against the other policies. If a policy fails, the connection is closed,
+  /// except with [Scope#REFUSED]. Only one review may run at a time.
   ///
-  /// @param done gets true when the answers apply, and false after a failure or the session's end
+  /// @param done receives true once the verdicts apply, false after a failure or the session's end
   public void review(
       Supplier<List<StoredSubscription>> subscriptions, Scope scope, Consumer<Boolean> done) {
     assert review == null;

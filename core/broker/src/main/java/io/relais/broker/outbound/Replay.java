@@ -27,8 +27,8 @@ import java.util.List;
 /// A persistent session gets QoS 1 and 2 through its queue. One command adds the messages there and
 /// stores the position.
 ///
-/// Owner: the session's loop. Limits: a step looks at [#STEP_ENTRIES] messages and takes about one
-/// page. It keeps no messages between steps.
+/// Owner: the session's loop. Limits: a step scans [#STEP_ENTRIES] messages and sends about one
+/// page. No messages are kept between steps.
 public final class Replay {
   private static final int STEP_ENTRIES = 256;
 
@@ -53,7 +53,7 @@ public final class Replay {
   private boolean storing;
   private boolean waitsForRoom; // in the store
 
-  // The search for a time has narrowed it down to these offsets.
+  // The offset range that remains in the search for the start time.
   private long low;
   private long high = Long.MAX_VALUE;
 
@@ -81,9 +81,9 @@ public final class Replay {
     return position.stream();
   }
 
-  /// Fixes where a new replay begins.
+  /// Determines the start position of a new replay.
   ///
-  /// @param placed runs when the position is safe
+  /// @param placed runs once the position is set and, for a persistent session, stored
   /// @return false if there is nothing to do. Then `placed` does not run
   public boolean place(Runnable placed) {
     StreamState stream = position.equals(NOWHERE) ? ReplayStart.stream(streams, filter) : null;
@@ -145,8 +145,8 @@ public final class Replay {
     }
   }
 
-  /// The stream was deleted, or no longer records all topics. If another one has them, the replay
-  /// continues at its beginning.
+  /// The stream was deleted, or no longer records all topics of the replay. If another stream
+  /// covers these topics, the replay continues at the beginning of that stream.
   private void changeStream() {
     StreamState other = ReplayStart.stream(streams, filter);
     if (other != null && other.id() != position.stream()) {
@@ -155,7 +155,7 @@ public final class Replay {
     }
   }
 
-  /// One step of the search for a time: first by halving, then message by message.
+  /// One step of the search for the start time: a binary search, then a linear scan.
   private void search(StreamState stream) {
     low = Math.max(low, stream.first());
     high = Math.min(high, position.offset());

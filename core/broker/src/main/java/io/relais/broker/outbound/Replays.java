@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The replays of a loop. They take turns, and share the pages that they read. So the work for the
-/// applier and the memory do not grow with their number.
+/// The replays of a loop. They take turns and share a page cache, so the applier's work and the
+/// memory use do not grow with the number of replays.
 ///
 /// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time;
-/// [#PAGES_MAX] pages with [#BYTES_MAX], and as many bytes on their way into queues; [#STEPS_MAX]
-/// steps before the loop does something else.
+/// [#PAGES_MAX] pages totaling [#BYTES_MAX], and as many bytes in pending queue writes;
+/// [#STEPS_MAX] steps before yielding to other work on the loop.
 public final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
   static final int PAGE_BYTES = 128 << 10;
@@ -110,7 +110,7 @@ public final class Replays {
       for (int i = 0; i < STEPS_MAX && canRun(); i++) {
         ready.removeFirst().step();
       }
-    } catch (RuntimeException e) { // a scheduled task would hide it
+    } catch (RuntimeException e) { // a scheduled task would swallow the exception
       LOG.error("A replay was interrupted by an internal error", e);
     }
     scheduled = false;
@@ -119,8 +119,8 @@ public final class Replays {
 
   /// Some messages of a stream, beginning at an offset.
   ///
-  /// @param bytesMax how much to read if they are not in memory
-  /// @return empty if they must be read. The replay then gets the next turn
+  /// @param bytesMax how much to read on a cache miss
+  /// @return empty on a cache miss. The replay gets the first turn after the read
   List<StreamBlock.Entry> entries(Replay replay, long offset, int bytesMax) {
     long stream = replay.stream();
     for (Page page : pages) {

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a subscriber from ending up with an outdated retained value. QoS 0 messages do not wait
-/// for the window, so they overtake the QoS 1 and 2 messages that do. This class remembers the
-/// retained ones among them, until the overtaken messages have been sent.
+/// for the window, so they overtake waiting QoS 1 and 2 messages. This class remembers each
+/// overtaking retained message until the overtaken messages have been sent.
 ///
 /// An overtaken retained message of the same topic is then outdated. If it is a *snapshot*, the
 /// copy that a new subscription gets, the sender leaves it out. Any other message must still be

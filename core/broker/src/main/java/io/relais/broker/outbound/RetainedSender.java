@@ -78,8 +78,8 @@ public final class RetainedSender {
 
   /// Sends the retained messages for new subscriptions.
   ///
-  /// @param answer sends the SUBACK. It runs before the first page is sent, but only when no later
-  ///   message can enter that page, and so arrive twice
+  /// @param answer sends the SUBACK. It runs before the first page is sent, but only once newly
+  ///   published messages can no longer enter that page, because they would arrive twice
   public void begin(
       List<StoredSubscription> subscriptions,
       Predicate<SubscriptionFilter> isSubscribed,
@@ -94,7 +94,7 @@ public final class RetainedSender {
     }
   }
 
-  /// Sends the SUBACK if it waits. The store passes on the entries of a page before its outcome.
+  /// Sends the pending SUBACK, if any. The store delivers a page's entries before the outcome.
   void answerNow() {
     Runnable waiting = suback;
     suback = null;
@@ -127,7 +127,7 @@ public final class RetainedSender {
 
   private void readPage() {
     reading = true;
-    overtaken = Set.of(); // the store has those already
+    overtaken = Set.of(); // the store already has the newer messages of these topics
     Scan scan = scans.remove();
     StoredSubscription subscription = scan.subscription;
     if (session.isPersistent() && subscription.qos() > 0) {
@@ -143,7 +143,7 @@ public final class RetainedSender {
                 }
               });
       if (!remote.isCluster()) {
-        answerNow(); // a turn gives its commands to the store before it writes to sockets
+        answerNow(); // a loop turn submits its store commands before it writes to sockets
       }
     } else {
       if (scan.after == null && remote.mayBeBehind()) {

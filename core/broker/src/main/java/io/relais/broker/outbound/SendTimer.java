@@ -14,9 +14,9 @@ final class SendTimer {
   private final SlowSubscribers slow;
   private long sequence = NONE;
   private long sinceMillis;
-  private long tellMillis; // when it has taken this long, we report it
+  private long tellMillis; // the elapsed time at which the next report is due
   private String topic = "";
-  private boolean lags; // something waits, and `slow` knows
+  private boolean lags; // messages are waiting, and `slow` has been notified
 
   SendTimer(Loop loop, Outbound outbound, SlowSubscribers slow) {
     this.outbound = outbound;
@@ -37,7 +37,7 @@ final class SendTimer {
       return;
     }
     long took = loop.nowMillis() - sinceMillis;
-    if (took >= tellMillis) { // it may take much longer, so do not wait for the end
+    if (took >= tellMillis) { // report now, because the ack may take much longer
       tellMillis = 2 * took;
       slow.onLatency(outbound, took, topic, loop.nowMillis());
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Measurements count for the current half of the time window and the one before.
 ///
 /// Owner: the loop. Limits: twice [SlowLimits#count()] subscribers with slow messages. It checks
-/// [#LOOKED_AT_ONCE] sessions with waiting messages a second.
+/// [#LOOKED_AT_ONCE] lagging sessions per second.
 public final class SlowSubscribers {
   private static final int LOOKED_AT_ONCE = 2_000;
   private static final long LOOKS_EACH_MILLIS = 1_000;
@@ -61,12 +61,12 @@ public final class SlowSubscribers {
     }
   }
 
-  private long thresholdMillis = Long.MAX_VALUE; // nobody is watched
+  private long thresholdMillis = Long.MAX_VALUE; // detection is off
   private int count = 1;
   private long halfMillis = 1;
   private final Map<String, Slow> slow = new HashMap<>();
   private final ArrayDeque<Lag> lagging = new ArrayDeque<>();
-  private long floorMillis; // while full: less is not worth a look
+  private long floorMillis; // while `slow` is full, new clients with a lower latency are ignored
   private long lookedAtMillis;
 
   public void limit(SlowLimits limits) {
@@ -134,7 +134,7 @@ public final class SlowSubscribers {
     return nowMillis / halfMillis > one.half + 1;
   }
 
-  /// Removes an old entry. If there is none, removes the fastest one if it is faster than this one.
+  /// Removes expired entries, or else the fastest entry if its latency is below `tookMillis`.
   private boolean makeRoom(long tookMillis, long nowMillis) {
     slow.values().removeIf(one -> isOver(one, nowMillis));
     if (slow.size() < 2 * count) {
@@ -161,7 +161,7 @@ public final class SlowSubscribers {
 
   /// Watches a session while messages are waiting for it.
   void onLag(Outbound outbound, long nowMillis) {
-    long before = outbound.laggingMessages() - 1; // without the one that came now
+    long before = outbound.laggingMessages() - 1; // excludes the message that just arrived
     lagging.add(new Lag(outbound, before, nowMillis / halfMillis, nowMillis));
   }
 

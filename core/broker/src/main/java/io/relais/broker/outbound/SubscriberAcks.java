@@ -48,7 +48,7 @@ public final class SubscriberAcks {
     ProtocolVersion version = session.client().version();
     if (sent == null) {
       // An error ends the exchange [MQTT-4.3.3-4]. Some clients repeat PUBREC after a reconnect. If
-      // they got PUBREL before the message comes again, they would take that for a new one.
+      // they got PUBREL before the redelivered PUBLISH, they would treat it as a new message.
       if (reasonCode < 0x80 && !queue.sendsAgain()) {
         int code = version.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;
         out.writeAck(PacketType.PUBREL, packetId, code, version);

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// The QoS 1 and 2 messages that were sent to a client and still have their packet IDs. The
 /// messages themselves are in the queue in the store. Those of transient sessions are not kept.
 ///
-/// A busy window keeps the object of a finished message in its slot, and fills it again. So a
-/// message needs no new object, and acknowledgements in order read neighboring memory.
+/// A busy window keeps the [Sent] object of a finished message in its slot for reuse. So sending
+/// allocates nothing, and in-order acknowledgements read neighboring memory.
 ///
 /// Owner: the session's loop. Limits: [#IDS] messages. Their memory counts in [LoopBudgets].
 final class Window {
@@ -25,14 +25,14 @@ final class Window {
     SENT_QOS_2,
     /// The client has sent PUBREC. PUBREL is waiting for the store or was sent.
     RELEASED,
-    /// The client has finished with it, but the store does not know that yet.
+    /// The client has acknowledged the message, but the store has not recorded the ack yet.
     DONE
   }
 
-  /// Do not use it after [#free].
+  /// A sent message. Must not be used after [#free].
   static final class Sent {
     long sequence;
-    int packetId; // 0: it is spare
+    int packetId; // 0: a spare object, kept for reuse
     long millis;
     int payloadBytes;
     @Nullable String topic; // null: it is not kept here
@@ -40,7 +40,7 @@ final class Window {
     int storedBytes; // for QueueSender
     int number; // these two for Pace
     long bytesSoFar;
-    private @Nullable Sent next; // in the same slot. A spare one is alone there
+    private @Nullable Sent next; // collision chain. A spare object is always alone in its slot
 
     private int heapBytes() {
       return SENT_BYTES + (topic == null ? 0 : SENT_BYTES + 2 * topic.length());
@@ -49,7 +49,7 @@ final class Window {
 
   private final LoopBudgets budgets;
 
-  /// By packet ID. A HashMap would need three objects for each.
+  /// A hash table by packet ID. A HashMap would need three objects per message.
   private @Nullable Sent[] slots = EMPTY;
 
   private int size;
@@ -59,7 +59,7 @@ final class Window {
     this.budgets = budgets;
   }
 
-  /// It follows from the sequence, so it is the same after a reconnect. [MQTT-4.4.0-1]
+  /// Derives the packet ID from the sequence, so the ID survives a reconnect. [MQTT-4.4.0-1]
   static int usualId(long sequence) {
     return 1 + (int) (sequence % IDS);
   }
@@ -72,7 +72,7 @@ final class Window {
     return size < IDS;
   }
 
-  /// The first sequence from this one on whose usual ID is free. There must be one.
+  /// The first sequence at or after `from` whose [#usualId] is free. Requires a free ID.
   long firstFree(long from) {
     long sequence = from;
     while (get(usualId(sequence)) != null) {
