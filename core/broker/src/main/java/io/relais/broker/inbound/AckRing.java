@@ -3,8 +3,8 @@ package io.relais.broker.inbound;
 import io.relais.protocol.Packet;
 import org.jspecify.annotations.Nullable;
 
-/// The acknowledgements for a publisher, in the order of its packets. If one waits for the store,
-/// the later ones must wait too [MQTT-4.6.0-2].
+/// The acknowledgements for a publisher, in the order of its packets. If an acknowledgement waits
+/// for the store, all later acknowledgements must wait too [MQTT-4.6.0-2].
 ///
 /// Owner: the session's loop. Limits: the caller stops reading from the client at the receive
 /// maximum.

@@ -23,18 +23,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the messages of one publisher in order in a cluster. They have two paths: through the log,
-/// or directly to subscribers. Either can be faster. So while messages are in the log, later ones
-/// of the same QoS follow them there. And a message enters the log only after earlier ones have
-/// crossed the links. With QoS 1, these are [Crossings].
+/// Keeps the messages of one publisher in order in a cluster. A message travels either through the
+/// log or directly to subscribers, and either path can be faster. So while messages are pending in
+/// the log, later messages of the same QoS also use the log. Conversely, a message enters the log
+/// only after earlier messages have been forwarded over the direct links. [Crossings] does the
+/// forwarding at QoS 1.
 ///
 /// Owner: the publisher's loop.
 public final class ClusterPaths implements PublishPaths {
-  /// A fast publisher always has messages in the log. After this many that only follow others, it
-  /// pauses until it has none.
+  /// A fast publisher always has messages in the log. After this many messages have used the log
+  /// only to stay in order, the publisher is paused until none of its messages are pending there.
   private static final int FOLLOWERS_MAX = 256;
 
-  /// Nobody waits for a link longer than this, see `Barrier`.
+  /// The maximum wait for a direct link, see `Barrier`.
   private static final long CROSSING_MILLIS = 1_000;
 
   private static final Outcome CROSSED = new Outcome.Appended(0, false, List.of());
@@ -51,8 +52,8 @@ public final class ClusterPaths implements PublishPaths {
   private long crossesUntilMillis;
   private long stored; // a position at or after the publisher's last message in the log
   private int crossing; // QoS 1 messages that other nodes have not confirmed yet
-  private boolean crosses; // the message at hand
-  private boolean resends; // one of them has taken the log after all, so the rest must follow
+  private boolean crosses; // whether the current message is forwarded directly
+  private boolean resends; // a forwarded message fell back to the log, so the rest must follow
   private List<Runnable> afterCrossings = List.of();
   private @Nullable Runnable afterWrites;
   private boolean paused;
@@ -88,7 +89,7 @@ public final class ClusterPaths implements PublishPaths {
     if (message.qos() == 0) {
       return message.retain() && loop.nowMillis() < crossesUntilMillis;
     }
-    // Decided only here, because other threads change what it depends on.
+    // Decided only here, because other threads change the inputs of this decision.
     boolean isDirect =
         message.qos() == 1
             && isComplete
@@ -99,7 +100,7 @@ public final class ClusterPaths implements PublishPaths {
     return message.qos() == 1 && crossing > 0 && !crosses && (!isDirect || route.hasOtherNodes());
   }
 
-  /// Whether the links can carry the loop's current message at QoS 1.
+  /// Whether the direct links can carry the loop's current message at QoS 1.
   private boolean canCross(Route route) {
     for (RemoteSubscriber node : route.nodes()) {
       if (!node.confirms()) {
@@ -224,7 +225,7 @@ public final class ClusterPaths implements PublishPaths {
     distributor.distribute(route, members, true);
   }
 
-  /// @param send delivers it on this node
+  /// @param send delivers the message on this node
   private void log(
       Command.Append append,
       Lane.@Nullable Series series,
@@ -255,7 +256,7 @@ public final class ClusterPaths implements PublishPaths {
     } else {
       resends = true;
       inLog[1]++;
-      log(append, series, unused -> {}, answered); // subscribers on this node have it
+      log(append, series, unused -> {}, answered); // already delivered on this node
     }
     if (--crossing == 0) {
       resends = false;
@@ -276,20 +277,20 @@ public final class ClusterPaths implements PublishPaths {
     return AckLevel.of(store);
   }
 
-  /// A message has come out of the log, and has been delivered on this node.
+  /// A message from the log has been applied and delivered on this node.
   private void onPassed(int qos) {
     if (--inLog[qos] > 0 || followers[qos] < FOLLOWERS_MAX) {
       return;
     }
     followers[qos] = 0;
     if (qos == 1) {
-      remote.afterCatchingUp(loop, this::stopWaiting); // the answers say what they have applied
+      remote.afterCatchingUp(loop, this::stopWaiting); // other nodes report what they applied
     } else {
       stopWaiting();
     }
   }
 
-  /// Reads from the publisher again.
+  /// Resumes reading from the publisher.
   private void stopWaiting() {
     if (paused) {
       paused = false;

@@ -28,9 +28,10 @@ import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the messages that a client publishes. [#accept] checks a message, [#authorize] asks the
-/// access rules, [#intercept] asks plugins, and [#publish] sends it to subscribers and to the
-/// store. If the acknowledgement must wait for the store, [StoreSubmitter] sends it.
+/// Handles the messages that a client publishes. [#accept] checks a message, [#authorize] applies
+/// the access rules, [#intercept] runs plugin interceptors, and [#publish] sends the message to
+/// subscribers and to the store. If the acknowledgement must wait for the store, [StoreSubmitter]
+/// sends it.
 ///
 /// The message is always in the loop's [Delivery], even if it had to wait for the access rules.
 ///
@@ -51,11 +52,11 @@ public final class Inbound {
   private final PublishedTopics topics;
   private final PublishAcks acks;
 
-  private @Nullable AckLevel asked; // by the PUBLISH at hand
-  private @Nullable Route allowed; // by the policy, with this QoS and flag
+  private @Nullable AckLevel asked; // the level that the current PUBLISH requested
+  private @Nullable Route allowed; // the last authorized route, with the QoS and flag below
   private int allowedQos;
   private boolean allowedRetain;
-  private boolean mayRetain; // the message at hand, if its route has a copier
+  private boolean mayRetain; // whether a copier may retain its copy of the current message
 
   private @Nullable PublishObserver observer;
   private @Nullable StoreSubmitter submitter;
@@ -226,10 +227,9 @@ public final class Inbound {
 
   // ---- access rules
 
-  /// Checks whether the client may publish the message. The answer for the last message is
-  /// remembered.
+  /// Checks whether the client may publish the message. The last ALLOW verdict is cached.
   ///
-  /// @return LATER if the policy calls [#onVerdict] with its answer
+  /// @return LATER if the policy will deliver its verdict to [#onVerdict]
   private Policy.Verdict authorize(Delivery delivery, Route route, int packetId) {
     Policy policy = session.policy();
     int qos = delivery.qos();
@@ -256,8 +256,7 @@ public final class Inbound {
       rememberAllowed(delivery, route);
     }
     if (verdict == Policy.Verdict.LATER) {
-      // The message must be copied, because its bytes are gone after this turn. The answer comes
-      // later than that.
+      // Copy the message: its bytes are valid only in this loop turn, and the verdict comes later.
       copy[0] = delivery.message();
     }
     return verdict;
@@ -271,9 +270,9 @@ public final class Inbound {
     }
   }
 
-  /// The policy has answered, and the message has waited for that.
+  /// Resumes a message that was waiting for the policy's verdict.
   ///
-  /// @param version the version of the access rules that were asked
+  /// @param version the version of the access rules that produced the verdict
   private void onVerdict(
       Policy.Verdict verdict, int version, @Nullable Message waited, Route route, int packetId) {
     assert loop.inEventLoop();
@@ -282,7 +281,7 @@ public final class Inbound {
     }
     Delivery delivery = distributor.delivery();
     delivery.begin(waited, loop.nowMillis());
-    boolean isCurrent = version == session.policyVersion(); // else other rules were asked
+    boolean isCurrent = version == session.policyVersion(); // false if the rules have changed
     Policy.Verdict now = isCurrent ? verdict : authorize(delivery, route, packetId);
     if (isCurrent && verdict == Policy.Verdict.ALLOW) {
       rememberAllowed(delivery, route);
@@ -297,7 +296,7 @@ public final class Inbound {
     }
   }
 
-  /// @return whether the message waits for an answer
+  /// @return whether the message waits for a policy or an interceptor
   private boolean act(Policy.Verdict verdict, Delivery delivery, Route route, int packetId) {
     switch (verdict) {
       case ALLOW -> {
@@ -355,7 +354,7 @@ public final class Inbound {
 
   /// A `MessageCopier` retains its copy only if the publisher could have retained the original.
   ///
-  /// @return whether the message waits for that answer
+  /// @return whether the message waits for the verdict on retaining
   private boolean publishOrAsk(Delivery delivery, Route route, int packetId) {
     mayRetain = true;
     if (route.copier() == null || delivery.retain() || session.policy().isOpen()) {
@@ -385,7 +384,8 @@ public final class Inbound {
     connection.resume(PauseReason.POLICY);
   }
 
-  /// A client does not send QoS 0 again, so it would gain nothing from a new connection.
+  /// A policy or interceptor has failed. Closes the connection only at QoS 1 and 2, because a
+  /// client would not resend a QoS 0 message after reconnecting.
   private void onUndecided(String topic, int qos, String why) {
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     observer().onRefused(topic, ReasonCode.SERVER_UNAVAILABLE, why);

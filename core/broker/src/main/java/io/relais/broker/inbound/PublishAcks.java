@@ -18,20 +18,21 @@ import io.relais.storage.Outcome;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/// The acknowledgements for a publisher, which are sent in the order of its packets, and its
-/// unfinished QoS 2 messages.
+/// Sends a publisher's acknowledgements in the order of its packets, and tracks its unfinished QoS
+/// 2 messages.
 ///
-/// Owner: the session's loop. Limits: the receive maximum. 3.x clients do not know it, and some
-/// MQTT 5 clients ignore it, so the broker stops reading if more acknowledgements wait for the
-/// store. It also stops if that many messages were acknowledged before the store has answered.
+/// Owner: the session's loop. Limits: the receive maximum. 3.x clients are not told this limit, and
+/// some MQTT 5 clients ignore it, so the broker stops reading if more acknowledgements wait for the
+/// store. Reading also stops if that many messages were acknowledged early and still await the
+/// store's response.
 final class PublishAcks {
   /// The acknowledgement for a message that was sent to the store.
   ///
-  /// @param ticket its place in the order; [#NO_TICKET] if it does not wait for the store
-  /// @param asked the level that the client asked for, or null
+  /// @param ticket its position in the [AckRing]; [#NO_TICKET] if it does not wait for the store
+  /// @param asked the level that the client requested, or null
   /// @param survives whether the message itself is stored
   /// @param sinceNanos when the client started to wait; 0: not measured
-  /// @param trace records it; null: nothing does
+  /// @param trace the message's trace, or null if it is not traced
   record Owed(
       int qos,
       int packetId,
@@ -42,7 +43,7 @@ final class PublishAcks {
       @Nullable MessageTrace trace) {
     private static final long NO_TICKET = -1;
 
-    /// Whether it is sent before the store has answered.
+    /// Whether the acknowledgement is sent before the store responds.
     boolean isAhead() {
       return qos > 0 && ticket == NO_TICKET;
     }
@@ -57,10 +58,10 @@ final class PublishAcks {
   private final boolean v5;
   private final AckRing waiting = new AckRing();
   private final BitSet openIds = new BitSet(); // QoS 2, between PUBLISH and PUBCOMP
-  private @Nullable String undecided; // why the connection ends after the waiting ones
+  private @Nullable String undecided; // the reason to close after the pending acks
   private @Nullable Runnable whenNext;
   private int unreleased; // QoS 2 messages of this connection
-  private int ahead; // acknowledged, and the store has not answered
+  private int ahead; // messages acknowledged early that still await the store's response
 
   PublishAcks(SessionStatus session, ConnectionControl connection, int receiveMaximum) {
     this.session = session;
@@ -73,9 +74,9 @@ final class PublishAcks {
   }
 
   /// Restores the QoS 2 messages that an earlier connection has published and not released. If the
-  /// client sends one of them again, it must get PUBREC, even if a new message would be refused
-  /// now. Otherwise it would reuse the packet ID, and its next message would look like a
-  /// repetition.
+  /// client resends such a message, it must get PUBREC, even if a new message would be refused now.
+  /// Otherwise the client would reuse the packet ID, and its next message would look like a
+  /// duplicate.
   void open(Outcome.Claimed claimed) {
     openIds.or(claimed.receivedIds());
   }
@@ -89,7 +90,7 @@ final class PublishAcks {
     return waiting.isEmpty();
   }
 
-  /// Whether unreleased QoS 2 messages fill the receive maximum. Pausing cannot relieve that,
+  /// Whether unreleased QoS 2 messages fill the receive maximum. Pausing the client would not help,
   /// because their PUBREL packets would have to be read.
   boolean isFullOfUnreleased() {
     return unreleased >= receiveMaximum;
@@ -125,20 +126,20 @@ final class PublishAcks {
     send(ack(qos, packetId, reason, asked == null ? Properties.NONE : AckLevel.RECEIVED.answer()));
   }
 
-  /// Answers a QoS 2 message that was sent again. [MQTT-4.3.3-10]
+  /// Acknowledges a retransmitted QoS 2 message. [MQTT-4.3.3-10]
   void repeat(int packetId, @Nullable AckLevel asked) {
     Properties least = asked == null ? Properties.NONE : AckLevel.RECEIVED.answer();
     send(new Packet.Pubrec(packetId, ReasonCode.SUCCESS, least));
   }
 
-  /// Refuses a message. MQTT 5.0 tells the client why. 3.x cannot, so it gets a normal
+  /// Refuses a message. MQTT 5.0 tells the client why. 3.x cannot, so the client gets a normal
   /// acknowledgement. [v3:MQTT-3.3.5-2]
   void refuse(int qos, int packetId, ReasonCode reason, String why) {
     if (qos == 0) {
       return;
     }
     if (qos == 2 && !v5) {
-      openIds.set(packetId); // the exchange goes on as if it had been taken
+      openIds.set(packetId); // the exchange continues as if the message had been accepted
     }
     Properties properties =
         v5 ? Properties.builder().add(Property.REASON_STRING, why).build() : Properties.NONE;
@@ -146,7 +147,7 @@ final class PublishAcks {
   }
 
   /// Ends the connection when the earlier messages are acknowledged, so that the client does not
-  /// send those again.
+  /// resend them.
   void closeUndecided(String why) {
     undecided = why;
     connection.pause(PauseReason.ANSWER);
@@ -180,7 +181,7 @@ final class PublishAcks {
     return new Owed(qos, packetId, ticket, asked, survives, sinceNanos, trace);
   }
 
-  /// Acknowledges before the store has answered.
+  /// Acknowledges before the store responds.
   void acknowledgeAhead(Owed owed, ReasonCode reason) {
     ahead++;
     if (ahead >= receiveMaximum) {
@@ -189,7 +190,7 @@ final class PublishAcks {
     acknowledge(owed.qos(), owed.packetId(), reason, owed.asked(), owed.trace());
   }
 
-  /// The store has answered for a message that was already acknowledged.
+  /// The store has responded for a message that was already acknowledged.
   void onCaughtUp() {
     ahead--;
     if (session.isOpen()) {
@@ -210,7 +211,7 @@ final class PublishAcks {
     sendAcks();
   }
 
-  /// Reserves a place in the order.
+  /// Reserves a position in the acknowledgement order.
   private long reserve() {
     if (waiting.size() >= receiveMaximum) {
       connection.pause(PauseReason.ACKS);
@@ -236,8 +237,7 @@ final class PublishAcks {
     connection.endIfHandled();
   }
 
-  /// Runs something when only the newest message is without an acknowledgement. Reading must be
-  /// paused.
+  /// Runs the action once only the newest message is unacknowledged. Reading must be paused.
   void whenNext(Runnable action) {
     whenNext = action;
     sendAcks();

@@ -19,10 +19,11 @@ import io.relais.storage.Outcome;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// All that watches the messages of a client without deciding about them: its rates, traces, the
-/// memory of devices, and a [MessageCopier]. [Inbound] reports each step here.
+/// Notifies the components that observe a client's messages without affecting them: traffic rates,
+/// traces, the device memory, and a [MessageCopier]. [Inbound] and [StoreSubmitter] report each
+/// step here.
 ///
-/// Owner: the session's loop. It exists from the first PUBLISH on.
+/// Owner: the session's loop. Created at the first PUBLISH.
 final class PublishObserver {
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -54,7 +55,7 @@ final class PublishObserver {
     traffic.onMessage(loop.nowMillis(), payloadBytes);
   }
 
-  /// The access rules and interceptors have let it pass. Its route may still refuse it.
+  /// The access rules and interceptors have allowed the message. Its route may still refuse it.
   ///
   /// @param mayRetain see [MessageCopier#copy]
   void onAllowed(Delivery message, Route route, int packetId, boolean mayRetain) {
@@ -79,8 +80,8 @@ final class PublishObserver {
     }
   }
 
-  /// For a tenant at its `stored-bytes`, the copy is neither retained nor queued. An empty message
-  /// can still delete an earlier copy.
+  /// For a tenant at its `stored-bytes` limit, the copy is neither retained nor queued. An empty
+  /// message can still delete an earlier copy.
   private void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
     Tenant tenant = session.tenant();
     if (tenant != null && tenant.isFull()) {
@@ -100,7 +101,8 @@ final class PublishObserver {
     show(topic, reason, () -> why);
   }
 
-  /// Shows a refused message to operators: each one while somebody watches, otherwise a sample.
+  /// Shows a refused message to operators: every refusal while an operator is watching, otherwise a
+  /// sample.
   private void show(String topic, ReasonCode reason, Supplier<String> why) {
     boolean isSample = devices.wantsRefusedMessage() && traffic.takeRefusal();
     if (!isSample && !connection.trace().isWatched()) {
@@ -114,7 +116,7 @@ final class PublishObserver {
     }
   }
 
-  /// It is on its way to the store.
+  /// The message has been submitted to the store.
   void onSubmitted(Route route, @Nullable MessageTrace trace) {
     tracing.queues(route, trace);
   }

@@ -11,9 +11,9 @@ import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How the messages of one publisher reach subscribers: directly, or through the store. It keeps
-/// them in order across the two paths. This is all that [Inbound] does differently on a single node
-/// ([SingleNodePaths]) and in a cluster ([ClusterPaths]).
+/// How the messages of one publisher reach subscribers: directly, or through the store. Keeps the
+/// messages in order across the two paths. This is all that [Inbound] does differently on a single
+/// node ([SingleNodePaths]) and in a cluster ([ClusterPaths]).
 ///
 /// Owner: the publisher's loop.
 public interface PublishPaths {
@@ -22,7 +22,7 @@ public interface PublishPaths {
 
   /// The connection has ended.
   ///
-  /// @param then runs when none of its messages can need the store any more
+  /// @param then runs when none of the publisher's messages can need the store any more
   void end(Runnable then);
 
   /// Whether a message must wait for [#afterCrossing].
@@ -47,14 +47,14 @@ public interface PublishPaths {
   /// Whether the route has all subscribers that a message of this QoS must reach.
   boolean isComplete(int qos, Route route);
 
-  /// Chooses the path of the loop's current message. If that must wait for the store or for other
-  /// nodes, call [#append] next.
+  /// Chooses the path of the loop's current message. If the message must wait for the store or for
+  /// other nodes, call [#append] next.
   ///
-  /// @param mustStore whether the store has to keep something of it
+  /// @param mustStore whether the store has to keep the message or its packet ID
   /// @param isComplete the result of [#isComplete]
   boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete);
 
-  /// Submits the loop's current message, and sees that connected subscribers get it.
+  /// Submits the loop's current message, and ensures that connected subscribers get it.
   ///
   /// @param answered gets the outcome
   void append(

@@ -12,14 +12,14 @@ import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The paths of one publisher on a single node. Connected subscribers get a message at once, also
-/// if it goes to the store. Only QoS 2 waits for the store, which finds duplicates.
+/// The paths of one publisher on a single node. Connected subscribers get a message immediately,
+/// even if it goes to the store. Only QoS 2 waits for the store, which finds duplicates.
 ///
 /// Owner: the publisher's loop.
 public final class SingleNodePaths implements PublishPaths {
   private final Distributor distributor;
   private final AckLevel storedLevel;
-  private final int[] onTheWay = new int[3]; // to the store, by QoS
+  private final int[] onTheWay = new int[3]; // messages in flight to the store, by QoS
   private @Nullable Runnable afterWrites;
 
   public SingleNodePaths(Distributor distributor, AckLevel storedLevel) {
@@ -50,7 +50,7 @@ public final class SingleNodePaths implements PublishPaths {
     if (onTheWay[2] > 0) {
       return message.qos() < 2 && route.hasListeners();
     }
-    // Only persistent sessions get QoS 1 from the store, and what goes there too stays in order.
+    // Only persistent sessions get QoS 1 from the store, and stored messages stay in order.
     return onTheWay[1] > 0
         && message.qos() == 0
         && route.hasPersistents()

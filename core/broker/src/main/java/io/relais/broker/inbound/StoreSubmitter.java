@@ -112,7 +112,7 @@ final class StoreSubmitter {
     }
   }
 
-  /// The store would accept the message, so this answers in its place.
+  /// Enforces the tenant's storage quota, which the store does not check.
   private boolean refuseIfTenantIsFull(Message message, Route route, Owed owed) {
     Tenant tenant = session.tenant();
     if (tenant == null || !owed.survives()) {
@@ -132,7 +132,7 @@ final class StoreSubmitter {
     var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
     if (v5 || owed.qos() == 0 || owed.isAhead()) {
       answer(refused, message, false, owed);
-    } else { // its connection ends, after the acknowledgements of what came before
+    } else { // close the 3.x connection after acknowledging the earlier messages
       connection.pause(PauseReason.ANSWER);
       acks.whenNext(() -> answer(refused, message, false, owed));
     }
@@ -159,8 +159,8 @@ final class StoreSubmitter {
         && (!route.isDurable(message.qos()) || tenant.hasReserveLeft());
   }
 
-  /// A 3.x client learns of a refusal only by losing its connection. It then sends the message
-  /// again, and all that followed it.
+  /// A 3.x client learns of a refusal only by losing its connection. The client then resends the
+  /// refused message and all later messages.
   private Lane.@Nullable Series series(Owed owed) {
     if (v5 || owed.qos() == 0 || owed.isAhead()) {
       return null;
@@ -176,7 +176,7 @@ final class StoreSubmitter {
     return persistent && owed.qos() == 2 ? owed.packetId() : 0;
   }
 
-  /// The store has answered.
+  /// Handles the store's response.
   ///
   /// @param unmatched whether the route had no subscribers
   private void onStored(Outcome outcome, Message message, boolean unmatched, Owed owed) {
@@ -214,7 +214,7 @@ final class StoreSubmitter {
 
   private void onRefused(Outcome.Refused refused, Message message, Owed owed) {
     if (refused.reason() == ReasonCode.SESSION_TAKEN_OVER) {
-      return; // the connection is about to end; no ack that is not true
+      return; // the connection is about to close; do not acknowledge an unstored message
     }
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     loop.dropped(refused.cause(), null, message, owed.qos());
@@ -227,7 +227,7 @@ final class StoreSubmitter {
     }
   }
 
-  /// The level that was reached, if the client asked for it.
+  /// The acknowledgement level that was reached, if the client requested a level.
   private Properties level(Owed owed, Outcome.Appended appended) {
     if (owed.asked() == null) {
       return Properties.NONE;

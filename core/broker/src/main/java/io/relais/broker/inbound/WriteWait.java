@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Holds back a message that would overtake earlier messages of its publisher, because those have a
+/// Holds back a message that would overtake earlier messages of the same publisher that have a
 /// higher QoS and are still being written to the store. The publisher is paused meanwhile, so its
 /// later packets stay in order too.
 ///
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteWait {
   private static final long WAIT_MILLIS_MAX = 1_000;
 
-  /// Waits that delay further writes may take one part in this many of the time.
+  /// Waits that delay further writes may take at most `1 / TIME_SHARE` of the publisher's time.
   private static final long TIME_SHARE = 20;
 
   /// A publisher that has not used its share for a while may use this much at once.
@@ -32,7 +32,7 @@ final class WriteWait {
   private final ConnectionControl connection;
   private final PublishPaths paths;
   private @Nullable Held held;
-  private boolean hasGivenUp; // on the writes that are still pending
+  private boolean hasGivenUp; // stopped waiting for the writes that are still pending
   private long shareUsedUntilMillis;
 
   WriteWait(Loop loop, ConnectionControl connection, PublishPaths paths) {
@@ -63,7 +63,7 @@ final class WriteWait {
     loop.updateTime();
     long waitedMillis = Math.max(1, loop.nowMillis() - waited.sinceMillis);
     release();
-    if (paths.hasWrites()) { // further ones had arrived during the wait
+    if (paths.hasWrites()) { // more writes arrived during the wait
       shareUsedUntilMillis =
           Math.max(shareUsedUntilMillis, loop.nowMillis()) + waitedMillis * TIME_SHARE;
     }

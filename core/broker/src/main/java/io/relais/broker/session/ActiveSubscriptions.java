@@ -62,7 +62,7 @@ final class ActiveSubscriptions {
     return byFilter.containsKey(filter);
   }
 
-  /// In the order in which they were made.
+  /// In creation order.
   List<StoredSubscription> all() {
     assert loop.inEventLoop();
     return byFilter.values().stream().map(one -> one.stored).toList();
@@ -140,7 +140,7 @@ final class ActiveSubscriptions {
     }
   }
 
-  /// Fixes where new replays begin, one after the other.
+  /// Determines the start position of each new replay, one replay at a time.
   void placeReplays(Runnable then) {
     for (Replay replay : replays.values()) {
       if (replay.place(() -> placeReplays(then))) {
@@ -150,7 +150,7 @@ final class ActiveSubscriptions {
     then.run();
   }
 
-  /// Lets a queue or a stream send its messages, now that the client has its answer.
+  /// Lets a queue or a stream send its messages, now that the client has its SUBACK or CONNACK.
   void begin(StoredSubscription subscription) {
     SubscriptionFilter filter = subscription.filter();
     Subscription subscriber = byFilter.get(filter);
@@ -226,7 +226,7 @@ final class ActiveSubscriptions {
     byFilter.values().forEach(this::joinOrLeave);
   }
 
-  /// A member that may not have its subscription would take messages from its group, and drop them.
+  /// An unauthorized member must leave, or it would take messages from its group, and drop them.
   private void joinOrLeave(Subscription member) {
     SubscriptionFilter filter = member.stored.filter();
     if (!filter.isShared()) {
@@ -245,8 +245,8 @@ final class ActiveSubscriptions {
     dispatchers.onMembers(filter);
   }
 
-  /// Checks an existing subscription against the current access rules. If the client may no longer
-  /// have it, it stays, but its messages are held back.
+  /// Checks an existing subscription against the current access rules. A subscription that is no
+  /// longer allowed is kept, but its messages are held back.
   void checkStanding(SubscriptionFilter filter) {
     if (needsChecks(filter)) {
       outbound.rights().checkDelivery(true);

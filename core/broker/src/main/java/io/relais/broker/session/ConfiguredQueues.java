@@ -19,7 +19,7 @@ public final class ConfiguredQueues {
         queues.stream().collect(toUnmodifiableMap(one -> requireNonNull(one.group()), one -> one));
   }
 
-  /// The configured queue that has the name of this one, or null.
+  /// The configured queue with the same name as `queue`, or null.
   public @Nullable SubscriptionFilter withNameOf(SubscriptionFilter queue) {
     return byName.get(requireNonNull(queue.group()));
   }

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The connected sessions of this node, by client ID.
+/// The registry of this node's connected sessions, by client ID.
 ///
 /// Owner: any thread. Each change is one atomic step.
 public final class Directory {
@@ -37,7 +37,7 @@ public final class Directory {
     return byClientId.get(clientId);
   }
 
-  /// The node to which a client is connected; null: it is offline or unknown.
+  /// The node to which a client is connected; null if the client is offline or unknown.
   public @Nullable String nodeOf(String clientId) {
     if (get(clientId) != null) {
       return store.node();
@@ -51,7 +51,7 @@ public final class Directory {
     return byClientId.keySet();
   }
 
-  /// How many of them outlive their connection.
+  /// How many of the sessions outlive their connection.
   public int persistent() {
     return persistent.get();
   }

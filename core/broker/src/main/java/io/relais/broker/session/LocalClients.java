@@ -5,12 +5,12 @@ import io.relais.broker.loop.Loop;
 import io.relais.cluster.Store;
 import java.util.function.BooleanSupplier;
 
-/// Finishes what the clients of this node have begun, before a client on another node continues.
-/// See [Barrier].
+/// Completes the pending operations of this node's clients before a client on another node
+/// continues. See [Barrier].
 ///
 /// Owner: none, immutable. Any thread.
 ///
-/// @param isDrained whether the node drains, and no message waits for its store
+/// @param isDrained whether the node is draining and no message waits for its store
 public record LocalClients(Loop loop, Directory directory, BooleanSupplier isDrained)
     implements Barrier.Duties {
   public LocalClients(Loop loop, Directory directory, Store store) {
@@ -23,7 +23,7 @@ public record LocalClients(Loop loop, Directory directory, BooleanSupplier isDra
         () -> {
           if (directory.size() == 0 && isDrained.getAsBoolean()) {
             then.run(); // there is nothing to flush, so a slow disk need not delay the other nodes
-          } else { // the store answers a question after it has applied all earlier commands
+          } else { // the store responds to a query after it has applied all earlier commands
             loop.lane().look(unused -> true, unused -> then.run());
           }
         });
@@ -43,8 +43,8 @@ public record LocalClients(Loop loop, Directory directory, BooleanSupplier isDra
         .execute(
             () -> {
               if (connection.isClaimingSession()) {
-                // The client connects to two nodes at once. If each ended the other, none would
-                // stay. The later claim in the log wins.
+                // The client connects to two nodes at once. If each connection closed the other,
+                // neither would survive. The later claim in the log wins.
                 then.run();
               } else {
                 connection.life().yieldSession(then);

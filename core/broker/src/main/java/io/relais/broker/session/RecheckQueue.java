@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// Paces the rechecks of connected clients. Only a few run at once, and the next one starts when
-/// one has finished. So rechecks follow the speed of the service that decides, and leave room for
+/// one has finished. So rechecks follow the speed of the authorization service, and leave room for
 /// the requests that clients are waiting for.
 ///
 /// A service that hangs would hold each slot for its whole timeout, while the waiting clients keep
@@ -56,7 +56,7 @@ final class RecheckQueue {
 
   private void startNext() {
     if (isStarting) {
-      return; // a recheck has finished at once, and the loop below continues
+      return; // a recheck has finished synchronously, and the loop below continues
     }
     isStarting = true;
     try {

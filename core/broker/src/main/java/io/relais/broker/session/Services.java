@@ -15,8 +15,9 @@ import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 
-/// Everything that the connections of a broker share. Only the classes that build others know it:
-/// `Connection`, [Session] and `Administration`. They give each part what it uses.
+/// Everything that the connections of a broker share. Only the classes that construct other
+/// components use this record: `Connection`, [Session] and `Administration`. They give each part
+/// what it uses.
 ///
 /// Owner: none, immutable.
 public record Services(

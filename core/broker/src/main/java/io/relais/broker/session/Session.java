@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster, or if the client has a will, the store still has a record of it. Through this record, a
 /// transient member of a shared group can get entries of the group's queue.
 ///
-/// If a client is not connected, it has no such object. Its session is only in the store.
+/// A disconnected client has no `Session` object. Its session is only in the store.
 ///
 /// Owner: the loop of its connection. Any thread may read the final fields and the user name.
 public final class Session {
@@ -209,7 +209,7 @@ public final class Session {
     return expirySeconds;
   }
 
-  /// Identifies the claim in the store; 0: the store has nothing of this session.
+  /// Identifies the claim in the store; 0: the store has no record of this session.
   public long epoch() {
     return status.epoch();
   }
@@ -224,12 +224,12 @@ public final class Session {
     requestRecheck(true);
   }
 
-  /// The access rules may have changed. Other policies are asked by [#requestRecheck].
+  /// The access rules may have changed. Other policies are queried by [#requestRecheck].
   public void onPolicy() {
     assert loop().inEventLoop();
     status.onPolicy();
     inbound.onPolicy();
-    inbound.onRewrites(); // which may depend on the client's name
+    inbound.onRewrites(); // rewrite rules may depend on the client's name
 
     subscriptions.onPolicy();
   }
@@ -279,7 +279,7 @@ public final class Session {
         traffic == null ? 0 : traffic.bytesPerSecond(status.loop().nowMillis()));
   }
 
-  /// Its connection, for the list of devices.
+  /// Describes the connection for the device list.
   public DeviceFacts.Visit visit(long endMillis, @Nullable String reason) {
     assert loop().inEventLoop();
     String name = status.client().username();
@@ -306,7 +306,7 @@ public final class Session {
 
   // ---- start and end
 
-  /// See [ReadRights#review]. It comes before [#open].
+  /// See [ReadRights#review]. Call this before [#open].
   public void review(Outcome.Claimed claimed, Runnable then) {
     status.onClaimed(claimed.epoch()); // so that a takeover is noticed meanwhile
     outbound
@@ -321,7 +321,7 @@ public final class Session {
             });
   }
 
-  /// Continues a session that the store has.
+  /// Resumes a stored session.
   public void open(Outcome.Claimed claimed) {
     assert loop().inEventLoop();
     status.onClaimed(claimed.epoch());
@@ -335,7 +335,7 @@ public final class Session {
     }
   }
 
-  /// Starts a session that the store does not need to know.
+  /// Starts a session that needs no record in the store.
   public void open() {
     assert loop().inEventLoop();
     status.open();

@@ -8,7 +8,7 @@ import io.relais.protocol.ReasonCode;
 ///
 /// Owner: the connection's loop.
 public interface SessionConnection extends ConnectionControl {
-  /// The times that operators see.
+  /// The activity times that operators see.
   interface Activity {
     long openedMillis();
 

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the will and the subscriptions of a connected client again, with the policies that may
-/// take time. Whatever they deny is retried every [#RETRY_MILLIS], because a policy does not report
-/// that a permission has returned.
+/// respond asynchronously. Denied permissions are retried every [#RETRY_MILLIS], because a policy
+/// does not report that a permission has been restored.
 ///
 /// Owner: the session's loop.
 public final class SessionRecheck implements RecheckQueue.Recheck {
@@ -88,7 +88,7 @@ public final class SessionRecheck implements RecheckQueue.Recheck {
   }
 
   private void review(boolean isComplete, Consumer<Boolean> done) {
-    if (!session.isOpen()) { // it has ended, or is reviewed before it opens
+    if (!session.isOpen()) { // the session has ended, or is reviewed before it opens
       finish(done, true);
       return;
     }
@@ -129,7 +129,7 @@ public final class SessionRecheck implements RecheckQueue.Recheck {
     }
   }
 
-  /// Cancels what is waiting. A running recheck continues.
+  /// Cancels pending rechecks and retries. A running recheck continues.
   void leaveQueues() {
     queues.bulk.remove(this);
     queues.urgent.remove(this);

@@ -1,6 +1,5 @@
 package io.relais.broker.session;
 
-
 import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.Policy;
@@ -33,11 +32,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The subscriptions of a connected client. Those of a persistent session are also in the store,
-/// and change there first.
+/// Adds and removes the subscriptions of a connected client. A persistent session's subscriptions
+/// change in the store first, and then in [ActiveSubscriptions].
 ///
-/// Owner: the session's loop. Limits: the number in [BrokerSettings]. Long filters of a transient
-/// session can have [#LONG_FILTERS_BYTES_MAX] in total.
+/// Owner: the session's loop. Limits: the subscription count in [BrokerSettings]. Long filters of a
+/// transient session can have [#LONG_FILTERS_BYTES_MAX] in total.
 public final class SessionSubscriptions {
   private static final long LONG_FILTERS_BYTES_MAX = 4 << 20;
 
@@ -51,7 +50,7 @@ public final class SessionSubscriptions {
   private final Loop loop;
   private final ActiveSubscriptions active;
   private final LongNames longFilters; // of a transient session
-  private Set<String> exclusives = Set.of(); // that a transient session holds or has asked for
+  private Set<String> exclusives = Set.of(); // held or requested by a transient session
 
   SessionSubscriptions(
       Outbound outbound,
@@ -84,7 +83,7 @@ public final class SessionSubscriptions {
     return active.has(filter);
   }
 
-  /// In the order in which they were made.
+  /// In creation order.
   public List<StoredSubscription> all() {
     return active.all();
   }
@@ -116,7 +115,7 @@ public final class SessionSubscriptions {
 
   /// Releases the exclusive subscriptions of a transient session.
   ///
-  /// @param dropped runs when other clients can have them
+  /// @param dropped runs when other clients can subscribe to these filters
   /// @return false if there are none. Then `dropped` does not run
   boolean dropExclusives(Runnable dropped) {
     if (exclusives.isEmpty()) {
@@ -137,15 +136,15 @@ public final class SessionSubscriptions {
 
   /// Adds subscriptions that the access rules allow.
   ///
-  /// @param allowedBy the version of the rules that were asked
-  /// @param done gets a reason code for each, in order, on this loop
+  /// @param allowedBy the version of the rules that authorized the subscriptions
+  /// @param done gets a reason code for each subscription, in order, on this loop
   void add(List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
     assert loop.inEventLoop();
     if (remote.isCluster() && session.isPersistent() && active.areUnchanged(wanted)) {
       renew(wanted, allowedBy, done);
       return;
     }
-    // What was published on other nodes before must arrive as a retained message, or not at all.
+    // Messages published earlier on other nodes must arrive as retained messages, or not at all.
     remote.afterCatchingUp(
         loop,
         () -> {
@@ -160,8 +159,8 @@ public final class SessionSubscriptions {
         });
   }
 
-  /// Most devices subscribe again when they return. If no retained message matches, that needs no
-  /// entry in the log, and both questions to the other nodes leave together.
+  /// Most devices resubscribe when they reconnect. If no retained message matches, resubscribing
+  /// needs no log entry, and both requests to the other nodes are sent together.
   private void renew(
       List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
     int[] pending = {wanted.size() + 1};
@@ -235,7 +234,7 @@ public final class SessionSubscriptions {
   }
 
   /// Only the store knows whether an exclusive filter is free, and whether there is room for a
-  /// queue. This asks about all of them at once, and finishes after the last answer.
+  /// queue. Submits the requests for all filters at once, and finishes after the last response.
   private void addToTransient(
       List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
     List<ReasonCode> reasons = new ArrayList<>(wanted.size());
@@ -296,7 +295,7 @@ public final class SessionSubscriptions {
             });
   }
 
-  /// @return those that get retained messages
+  /// @return the subscriptions that get retained messages
   private List<StoredSubscription> attachAll(
       List<StoredSubscription> wanted,
       int allowedBy,
@@ -416,10 +415,11 @@ public final class SessionSubscriptions {
     done.accept(existed);
   }
 
-  /// Ends a subscription for an operator. The client does not learn about it, because MQTT has no
-  /// packet for that.
+  /// Ends a subscription for an operator. The client is not notified, because MQTT has no packet
+  /// for that.
   ///
-  /// @param done gets whether it existed, or null if the session has ended, on this loop
+  /// @param done gets whether the subscription existed, or null if the session has ended, on this
+  ///   loop
   public void withdraw(SubscriptionFilter filter, Consumer<@Nullable Boolean> done) {
     assert loop.inEventLoop();
     if (!session.isPersistent()) {

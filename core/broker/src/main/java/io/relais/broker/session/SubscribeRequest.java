@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Handles a SUBSCRIBE: checks each filter, asks the access rules, and adds the subscriptions. One
-/// SUBACK answers for all filters, in their order. [MQTT-3.8.4-5]
+/// Handles a SUBSCRIBE: checks each filter, applies the access rules, and adds the subscriptions.
+/// One SUBACK covers all filters, in their order. [MQTT-3.8.4-5]
 ///
 /// Owner: the session's loop.
 public final class SubscribeRequest {
@@ -37,13 +37,13 @@ public final class SubscribeRequest {
   private final Session session;
   private final Client client;
   private final Packet.Subscribe subscribe;
-  private final int policyVersion; // when the first filter was asked about
+  private final int policyVersion; // when the first filter was authorized
   private final @Nullable ReasonCode[] reasons;
   private final List<StoredSubscription> wanted = new ArrayList<>();
   private final List<Integer> places =
       new ArrayList<>(); // where the reason for each of `wanted` goes
   private @Nullable String why;
-  private int next; // of `wanted`, to ask the policy about
+  private int next; // the index in `wanted` of the next filter to authorize
 
   /// @throws MalformedPacket if the standard requires closing the connection
   public SubscribeRequest(
@@ -231,7 +231,7 @@ public final class SubscribeRequest {
         && Rules.narrows(session.status().policy(), client, filter);
   }
 
-  /// Many clients do not look at their SUBACK, so the list of devices shows the first refusal.
+  /// Many clients ignore their SUBACK, so the device list shows the first refusal.
   private void noteRefusal(String filter, String reason, String detail) {
     Loop loop = session.loop();
     if (why == null && devices.wantsRefusedMessage()) {

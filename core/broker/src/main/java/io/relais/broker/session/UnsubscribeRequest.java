@@ -46,7 +46,7 @@ public final class UnsubscribeRequest {
 
   /// @param done gets the UNSUBACK, on the loop
   public void run(Consumer<Packet> done) {
-    // As on one node, the client still gets what was published before.
+    // As on a single node, the client still gets messages published before the UNSUBSCRIBE.
     remote.afterCatchingUp(
         session.loop(),
         () -> {
@@ -56,7 +56,7 @@ public final class UnsubscribeRequest {
         });
   }
 
-  /// After the UNSUBACK, no other node chooses this one for a member that has left.
+  /// After the UNSUBACK, no other node chooses this node for a shared group member that has left.
   private void answer(List<Boolean> existed, Consumer<Packet> done) {
     remote.afterAllKnow(
         session.isPersistent(),
@@ -68,7 +68,7 @@ public final class UnsubscribeRequest {
         });
   }
 
-  /// The client gets an answer even if the subscriptions did not exist. [MQTT-3.10.4-4]
+  /// The client gets an UNSUBACK even if the subscriptions did not exist. [MQTT-3.10.4-4]
   /// [MQTT-3.10.4-5]
   private Packet unsuback(List<Boolean> existed) {
     int next = 0;

@@ -7,8 +7,8 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.protocol.Packet;
 import java.util.function.Consumer;
 
-/// Whether a client may still publish its will. The end of a connection cannot wait for a policy,
-/// so this remembers the last decision of the policies that may take time.
+/// Whether a client may still publish its will. A closing connection cannot wait for a policy, so
+/// this class caches the last decision of the asynchronous policies.
 ///
 /// Owner: the session's loop.
 final class WillRights {
@@ -23,7 +23,7 @@ final class WillRights {
     retain = will.retain();
   }
 
-  /// Asks the policies other than the access rules.
+  /// Queries the policies other than the access rules.
   ///
   /// @param then runs later, on the loop
   void recheck(SessionStatus session, Consumer<Verdict> then) {
@@ -44,8 +44,8 @@ final class WillRights {
     }
   }
 
-  /// Called at the end of the connection. If a policy cannot answer at once, the last decision
-  /// counts.
+  /// Called at the end of the connection. If a policy cannot respond immediately, the last decision
+  /// applies.
   boolean mayPublish(SessionStatus session) {
     remember(ask(session.policy(), session, BackgroundCheck.CACHE_ONLY));
     return !isDenied;
