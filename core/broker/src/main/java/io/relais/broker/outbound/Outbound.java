@@ -123,7 +123,7 @@ public final class Outbound implements Subscriber {
       connection
           .trace()
           .note(
-              "gets a copy of a message for each Subscription Identifier, as Node-RED needs it. If it acts twice, set mqtt.stored-identifiers to together");
+              "gets a copy of a message for each Subscription Identifier, as Node-RED needs it. If it acts twice, set mqtt.subscription-identifiers to together");
     }
   }
 

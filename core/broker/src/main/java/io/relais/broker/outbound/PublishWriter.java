@@ -141,7 +141,7 @@ final class PublishWriter {
       connection
           .trace()
           .note(
-              "gets one copy of a message with several Subscription Identifiers. If it misses such messages, set mqtt.stored-identifiers to separate");
+              "gets one copy of a message with several Subscription Identifiers. If it misses such messages, set mqtt.subscription-identifiers to separate");
     }
     return false;
   }
