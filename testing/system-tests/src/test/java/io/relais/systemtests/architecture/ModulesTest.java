@@ -241,7 +241,8 @@ class ModulesTest {
             .matching("io.relais.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(DescribedPredicate.alwaysTrue(), RELEASED_SUPERTYPES);
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), RELEASED_SUPERTYPES)
+            .ignoreDependency(BrokerLayersTest.IN_A_LAYER, BrokerLayersTest.SHARED);
 
     rule.check(Product.CLASSES);
   }
