@@ -288,7 +288,7 @@ final class HistoryCommands implements Callable<Integer> {
       @Option(
               names = "--local-time",
               description =
-                  "In CSV, write fixed-width times in --time-zone, like 2027-01-31 13:00:00.000, for spreadsheets and pandas.")
+                  "In CSV, write fixed-width times in --time-zone, as YYYY-MM-DD hh:mm:ss.fff, for spreadsheets and pandas.")
           boolean localTime,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(
