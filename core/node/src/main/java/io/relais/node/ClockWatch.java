@@ -23,10 +23,10 @@ final class ClockWatch implements Feature {
   private final Bans bans;
   private final Worker worker = Worker.virtual("clock", this::check);
 
-  ClockWatch(FeatureContext context) {
+  ClockWatch(FeatureContext context, Bans bans) {
     broker = context.broker();
     calendar = broker.store().calendar();
-    bans = context.node().controls().bans();
+    this.bans = bans;
     worker.start();
   }
 

@@ -1,8 +1,10 @@
 package io.relais.node;
 
 import io.relais.broker.Administration;
+import io.relais.broker.Broker;
 import io.relais.broker.control.DocumentStore;
 import io.relais.node.declared.Declarable;
+import io.relais.node.extension.RunningPlugins;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.AlarmSource;
 import io.relais.node.feature.LimitCount;
@@ -14,11 +16,14 @@ import io.relais.rest.Operations;
 import io.relais.runtime.Clock;
 import io.relais.server.config.Configuration;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// What a [Feature] gets from its node.
+/// What a [Feature] gets from its node. A feature passes single parts to its logic, so that the
+/// tests of that logic need no node.
 ///
 /// Owner: any thread.
 public final class FeatureContext {
@@ -40,13 +45,21 @@ public final class FeatureContext {
     this.features = features;
   }
 
-  /// For wiring. Logic takes only the narrower parts below, so that its tests need no node.
-  public Node node() {
+  public Administration broker() {
+    return node.broker().administration();
+  }
+
+  /// For features that attach or move clients. Other features need only [#broker].
+  public Broker mqttBroker() {
+    return node.broker();
+  }
+
+  public ListenerStatus listeners() {
     return node;
   }
 
-  public Administration broker() {
-    return node.broker().administration();
+  public RunningConfiguration running() {
+    return node.running();
   }
 
   public Configuration configuration() {
@@ -68,6 +81,46 @@ public final class FeatureContext {
 
   public Taps taps() {
     return Taps.of(broker().messages());
+  }
+
+  public ApiParts api() {
+    return node.api();
+  }
+
+  public RunningPlugins plugins() {
+    return node.plugins();
+  }
+
+  public Backups backups() {
+    return node.backups();
+  }
+
+  /// The data directory, or null if the store is in memory.
+  public @Nullable Path data() {
+    return node.data();
+  }
+
+  /// How much of the heap the node may use.
+  public long memoryBytes() {
+    return node.options().memoryBytes();
+  }
+
+  /// Whether the node serves the dashboard and the REST API.
+  public boolean hasAdmin() {
+    return node.options().hasAdmin();
+  }
+
+  /// Whether features must not contact other systems. See [Isolation].
+  public boolean isIsolated() {
+    return node.isIsolated();
+  }
+
+  public List<AlarmSource> registeredAlarms() {
+    return features.alarmSources();
+  }
+
+  public List<LimitCount> registeredLimits() {
+    return features.limits();
   }
 
   /// @param routes adds calls to the REST API, if the node serves it

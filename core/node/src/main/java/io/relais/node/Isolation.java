@@ -27,7 +27,7 @@ public final class Isolation implements Feature {
 
   Isolation(FeatureContext context) {
     List<Trouble> troubles =
-        context.node().isIsolated() ? List.of(new Trouble(ISOLATED, null, MEANING)) : List.of();
+        context.isIsolated() ? List.of(new Trouble(ISOLATED, null, MEANING)) : List.of();
     context.alarms(List.of(ISOLATED), () -> troubles);
   }
 

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 /// A running node. This is the only place that creates its parts and connects them.
 ///
 /// Owner: the caller that started it, who must close it.
-public final class Node implements AutoCloseable {
+public final class Node implements ListenerStatus, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
   private static final int PASSWORD_THREADS = 2;
 
@@ -211,11 +211,13 @@ public final class Node implements AutoCloseable {
 
     live = new LiveConfiguration(startup, keyring, this, listeners);
     api = ApiParts.of(this);
-    reloads = features.start(Reloads::new, context);
+    reloads =
+        features.start(unused -> new Reloads(context, startup.loaded().sources().file()), context);
     features.start(Isolation::new, context);
-    features.start(ClockWatch::new, context);
+    features.start(unused -> new ClockWatch(context, controls().bans()), context);
     context.metrics(backups::measure);
-    features.start(TenantsFeature::new, context);
+    features.start(
+        unused -> new TenantsFeature(context, tenantMembers, controls().rules()), context);
     features.start(PermissionsFeature::new, context);
     for (FeatureFactory<?> factory : factories) {
       features.start(factory, context);
@@ -375,7 +377,7 @@ public final class Node implements AutoCloseable {
     return clock;
   }
 
-  /// Whether all listeners have opened, and the node has not begun to close them.
+  @Override
   public boolean isReady() {
     return ready;
   }
@@ -406,10 +408,6 @@ public final class Node implements AutoCloseable {
     return running().configuration();
   }
 
-  @Nullable Path configurationFile() {
-    return startup.loaded().sources().file();
-  }
-
   public ConfigurationSchema schema() {
     return startup.loaded().schema();
   }
@@ -428,10 +426,12 @@ public final class Node implements AutoCloseable {
     return admin;
   }
 
+  @Override
   public List<ServingListener> serving() {
     return listeners.serving();
   }
 
+  @Override
   public List<Listener> describeListeners() {
     return serving().stream()
         .map(one -> one.toApi(broker.administration().store().node()))

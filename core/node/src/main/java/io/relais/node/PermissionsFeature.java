@@ -78,7 +78,7 @@ final class PermissionsFeature implements Feature {
   }
 
   private void addTo(Operations operations) {
-    ApiParts api = context.node().api();
+    ApiParts api = context.api();
     var clearAll =
         api.questions()
             .define("clear permissions", Boolean.class, Boolean.class, unused -> clear(null));

@@ -30,9 +30,9 @@ public final class Reloads implements Feature {
   private byte[] applied = {};
   private volatile @Nullable String problem;
 
-  Reloads(FeatureContext context) {
-    running = context.node().running();
-    review = context.node().api().configuration().review();
+  Reloads(FeatureContext context, @Nullable Path file) {
+    running = context.running();
+    review = context.api().configuration().review();
     context.alarms(
         List.of(FAILED),
         () ->
@@ -48,9 +48,8 @@ public final class Reloads implements Feature {
                 "config.last.reload.successful",
                 "0 while the last reload of the configuration has failed",
                 problem == null ? 1 : 0));
-    Path file = context.node().configurationFile();
     if (file != null && context.configuration().reloadOnChange()) {
-      watch = Worker.platform("reload", () -> context.node().isReady() ? look(file) : PERIOD);
+      watch = Worker.platform("reload", () -> context.listeners().isReady() ? look(file) : PERIOD);
       watch.startAfter(PERIOD);
     }
   }

@@ -4,6 +4,7 @@ import io.relais.api.Items;
 import io.relais.api.Role;
 import io.relais.api.TenantStatus;
 import io.relais.broker.AccessControl;
+import io.relais.broker.control.AccessRules;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
@@ -44,11 +45,10 @@ final class TenantsFeature implements Feature {
   private final Store store;
   private final TenantMembers members;
 
-  TenantsFeature(FeatureContext context) {
-    Node node = context.node();
+  TenantsFeature(FeatureContext context, TenantMembers members, AccessRules rules) {
     access = context.broker().access();
     store = context.broker().store();
-    members = node.tenantMembers();
+    this.members = members;
     members.record(context.configuration());
     follow(context.configuration()).join();
     int former = members.former(context.configuration()).size();
@@ -64,10 +64,9 @@ final class TenantsFeature implements Feature {
                 .get("/api/v1/tenants", Role.VIEWER, "List the tenants, with what they use")
                 .givesPageOf(TenantStatus.class)
                 .by(this::list));
-    context.routes(new FormerMemberCalls(members, node.running(), node.api().audit())::addTo);
+    context.routes(new FormerMemberCalls(members, context.running(), context.api().audit())::addTo);
     context.alarms(
-        TenantAlarms.KINDS,
-        new TenantAlarms(access, node.controls().rules(), node.running())::troubles);
+        TenantAlarms.KINDS, new TenantAlarms(access, rules, context.running())::troubles);
     context.metrics(meters -> access.tenancy().all().forEach(one -> measure(one, meters)));
     context.limits(this::limits);
   }

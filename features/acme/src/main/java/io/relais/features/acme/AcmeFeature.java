@@ -70,7 +70,7 @@ public final class AcmeFeature implements Feature, EntryTester {
   }
 
   private AcmeCertificate open(AcmeConfiguration keys, AcmeDocuments documents) throws IOException {
-    ApiParts api = context.node().api();
+    ApiParts api = context.api();
     var http = new HttpSolver(context.documents(), api.catchUp()::awaitOthers);
     Path hook = keys.dnsHook();
     Solver solver = hook == null ? http : new DnsSolver(hook, keys.dnsWait());
@@ -83,7 +83,7 @@ public final class AcmeFeature implements Feature, EntryTester {
             solver,
             api.questions()::others,
             context.clock());
-    if (context.node().isIsolated()) {
+    if (context.isIsolated()) {
       return opened; // it serves the certificate that it has
     }
     Worker renewal = Worker.virtual("acme", opened);
@@ -136,7 +136,7 @@ public final class AcmeFeature implements Feature, EntryTester {
       throw ApiException.conflict("This node has no section acme in its configuration file");
     }
     certificate.renewNow();
-    context.node().api().audit().note(call, null, null);
+    context.api().audit().note(call, null, null);
     return certificate.status();
   }
 

@@ -12,9 +12,10 @@ import io.relais.cluster.ClusterControl;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.SyncTimes;
 import io.relais.features.alarms.Thresholds.Cause;
-import io.relais.node.Node;
+import io.relais.node.ListenerStatus;
 import io.relais.node.feature.ProcessLoad;
 import io.relais.runtime.Clock;
+import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
@@ -71,7 +72,8 @@ final class AlarmWatch {
   }
 
   private final Administration broker;
-  private final Node node;
+  private final ListenerStatus listenerStatus;
+  private final Supplier<Configuration> configuration;
   private final Clock clock;
   private final Thresholds thresholds;
   private final @Nullable Path data;
@@ -83,12 +85,19 @@ final class AlarmWatch {
   private List<Cause> refusalSample = List.of();
   private long seconds;
 
-  AlarmWatch(Node node, Alarms alarms) {
-    this.node = node;
-    this.broker = node.broker().administration();
-    this.clock = node.clock();
-    this.thresholds = new Thresholds(node.configuration().alarms(), alarms, clock);
-    this.data = node.data();
+  AlarmWatch(
+      Administration broker,
+      ListenerStatus listenerStatus,
+      Supplier<Configuration> configuration,
+      @Nullable Path data,
+      Clock clock,
+      Alarms alarms) {
+    this.listenerStatus = listenerStatus;
+    this.configuration = configuration;
+    this.broker = broker;
+    this.clock = clock;
+    this.thresholds = new Thresholds(configuration.get().alarms(), alarms, clock);
+    this.data = data;
     this.load = new ProcessLoad(clock);
     this.alarms = alarms;
     for (int i = 0; i <= broker.measurements().loops(); i++) {
@@ -110,8 +119,8 @@ final class AlarmWatch {
     sync();
     thresholds.onConnections(measured.connections(), measured.connectionsMax());
     store();
-    boolean shouldBeOpen = node.isReady();
-    List<Listener> open = node.describeListeners();
+    boolean shouldBeOpen = listenerStatus.isReady();
+    List<Listener> open = listenerStatus.describeListeners();
     certificates(open);
     if (shouldBeOpen) {
       listeners(open);
@@ -189,7 +198,7 @@ final class AlarmWatch {
   }
 
   private boolean isRenewed(String listener) {
-    return node.configuration().listeners().stream()
+    return configuration.get().listeners().stream()
         .anyMatch(keys -> keys.usesAcme() && keys.name().equals(listener));
   }
 
@@ -197,7 +206,7 @@ final class AlarmWatch {
 
     List<String> serving = open.stream().map(Listener::name).toList();
     List<String> wanted =
-        node.configuration().listeners().stream().map(ListenerConfiguration::name).toList();
+        configuration.get().listeners().stream().map(ListenerConfiguration::name).toList();
     alarms.keepOnly(NodeAlarm.LISTENER_DOWN.kind, wanted);
     for (String name : wanted) {
       boolean down = !serving.contains(name);

@@ -13,7 +13,6 @@ import io.relais.node.Feature;
 import io.relais.node.FeatureContext;
 import io.relais.node.FeatureContext.Stage;
 import io.relais.node.FeatureFactory;
-import io.relais.node.Node;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
@@ -40,7 +39,7 @@ public final class AlarmsFeature implements Feature {
     }
   }
 
-  private final Node node;
+  private final FeatureContext context;
   private final Store store;
   private final AlarmLog log;
   private final Alarms alarms;
@@ -57,14 +56,21 @@ public final class AlarmsFeature implements Feature {
   private final Worker notifications;
 
   private AlarmsFeature(FeatureContext context) {
-    node = context.node();
+    this.context = context;
     store = context.broker().store();
-    ApiParts api = node.api();
+    ApiParts api = context.api();
     log = new AlarmLog(context.broker());
     alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), log);
-    kernel = new AlarmWatch(node, alarms);
-    cluster = new ClusterWatch(alarms, node.configuration().node().id());
-    plugins = new PluginWatch(node.plugins(), api.questions(), alarms);
+    kernel =
+        new AlarmWatch(
+            context.broker(),
+            context.listeners(),
+            context::configuration,
+            context.data(),
+            context.clock(),
+            alarms);
+    cluster = new ClusterWatch(alarms, context.configuration().node().id());
+    plugins = new PluginWatch(context.plugins(), api.questions(), alarms);
     features = new FeatureWatch(alarms, context.clock());
 
     DocumentStore documents = context.documents();
@@ -82,7 +88,7 @@ public final class AlarmsFeature implements Feature {
             ::addTo);
     context.alarms(List.of(CHANNEL_FAILING), this::failingChannels);
     var limits = new LimitWatch(context.clock());
-    context.alarms(List.of(LimitWatch.REACHED), () -> limits.troubles(node.features().limits()));
+    context.alarms(List.of(LimitWatch.REACHED), () -> limits.troubles(context.registeredLimits()));
     context.limits(() -> LimitWatch.ofKernel(context.broker().measurements()::count));
     context.limits(
         () ->
@@ -101,7 +107,7 @@ public final class AlarmsFeature implements Feature {
         Stage.OPENING,
         () -> {
           checks.startAfter(PERIOD);
-          if (!node.isIsolated()) {
+          if (!context.isIsolated()) {
             notifications.startAfter(Worker.UNTIL_WOKEN);
           }
         });
@@ -135,12 +141,12 @@ public final class AlarmsFeature implements Feature {
       cluster.checkNodes(
           view,
           problems,
-          node.broker().administration().measurements().delayingNodes(),
+          context.broker().measurements().delayingNodes(),
           control != null && control.isUpgradePending());
-      cluster.checkConfiguration(node.running().unfit(), node.running().unappliedLimits());
+      cluster.checkConfiguration(context.running().unfit(), context.running().unappliedLimits());
     }
-    plugins.check(node.clock().instant());
-    if (node.isReady()) {
+    plugins.check(context.clock().instant());
+    if (context.listeners().isReady()) {
       checkFeatures();
     }
     if (store.leads() && store.hasQuorum()) {
@@ -150,7 +156,7 @@ public final class AlarmsFeature implements Feature {
   }
 
   private void checkFeatures() {
-    Map<String, Trouble.Origin> origins = features.check(node.features().alarmSources());
+    Map<String, Trouble.Origin> origins = features.check(context.registeredAlarms());
     List<Alarm> active =
         store.leads()
             ? Stream.concat(alarms.active().stream(), log.ofOthers().stream()).toList()
@@ -179,7 +185,7 @@ public final class AlarmsFeature implements Feature {
   private void measure(Meters meters) {
     Stream.concat(
             Stream.of(NodeAlarm.values()).map(alarm -> alarm.kind),
-            node.features().alarmSources().stream().flatMap(source -> source.kinds().stream()))
+            context.registeredAlarms().stream().flatMap(source -> source.kinds().stream()))
         .forEach(
             kind ->
                 meters.gauge(
@@ -188,8 +194,8 @@ public final class AlarmsFeature implements Feature {
         "notifications.dropped",
         "Notifications that a channel has refused for good, or that could not wait for it",
         queue.dropped());
-    node.features()
-        .limits()
+    context
+        .registeredLimits()
         .forEach(
             one ->
                 meters.counter(

@@ -9,7 +9,6 @@ import io.relais.node.Feature;
 import io.relais.node.FeatureContext;
 import io.relais.node.FeatureContext.Stage;
 import io.relais.node.FeatureFactory;
-import io.relais.node.Node;
 import io.relais.node.extension.RunningPlugins;
 import io.relais.node.feature.EntryTester;
 import io.relais.node.feature.Meters;
@@ -32,20 +31,20 @@ public final class ConnectorsFeature implements Feature, EntryTester {
     }
   }
 
-  private final Node node;
+  private final FeatureContext context;
   private final Connectors connectors;
 
   private ConnectorsFeature(FeatureContext context) {
-    node = context.node();
-    connectors = new Connectors(node.broker(), context.clock());
+    this.context = context;
+    connectors = new Connectors(context.mqttBroker(), context.clock());
     context.on(Stage.OPENING, this::open);
     context.on(Stage.DRAINING, connectors::close);
     context.routes(
         new ConnectorCalls(
                 connectors,
                 context.broker().store(),
-                node.running(),
-                node.api().audit(),
+                context.running(),
+                context.api().audit(),
                 context.clock())
             ::addTo);
     context.alarms(
@@ -55,17 +54,18 @@ public final class ConnectorsFeature implements Feature, EntryTester {
   }
 
   private void open() {
-    if (node.running().unfit() == null) {
-      reconfigure(node.configuration()).run();
+    if (context.running().unfit() == null) {
+      reconfigure(context.configuration()).run();
     }
   }
 
   @Override
   public Runnable reconfigure(Configuration next) {
-    if (node.isIsolated()) {
+    if (context.isIsolated()) {
       return () -> {};
     }
-    return () -> connectors.change(connectors(next, node.plugins()), next.limits().payloadBytes());
+    return () ->
+        connectors.change(connectors(next, context.plugins()), next.limits().payloadBytes());
   }
 
   @Override

@@ -8,7 +8,6 @@ import io.relais.features.telemetry.TelemetryFeature;
 import io.relais.node.Feature;
 import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
-import io.relais.node.NodeOptions;
 import io.relais.rest.Call;
 import io.relais.runtime.Worker;
 import io.relais.server.config.AdminConfiguration;
@@ -39,7 +38,6 @@ public final class DiscoveryFeature implements Feature {
     TelemetryFeature telemetry = context.require(new TelemetryFeature.Factory());
     Administration broker = context.broker();
     AdminConfiguration keys = context.configuration().admin();
-    NodeOptions options = context.node().options();
     var choices = new DeviceChoices(context.documents(), telemetry::rules, telemetry::tiles);
     discovery =
         new Discovery(
@@ -50,7 +48,7 @@ public final class DiscoveryFeature implements Feature {
             broker.access()::tenancy,
             context.clock(),
             keys.discoveryPrefix(),
-            options.memoryBytes());
+            context.memoryBytes());
     var states =
         new DeviceStates(
             discovery,
@@ -79,14 +77,14 @@ public final class DiscoveryFeature implements Feature {
                 ownership,
                 history,
                 keys.discoveryPrefix(),
-                context.node().api().audit())
+                context.api().audit())
             ::addTo);
     context.limits(history::limits);
     context.limits(discovery::limits);
     worker = Worker.virtual("discovery", discovery);
     recording = Worker.virtual("discovery-history", history);
     owning = Worker.virtual("discovery-ownership", ownership);
-    if (keys.discovery() && options.hasAdmin()) {
+    if (keys.discovery() && context.hasAdmin()) {
       telemetry.showOnTiles(views::look);
       broker.documentChanges().follow(DeviceChoices.DEVICES, () -> discovery.onChosen(false));
       broker.documentChanges().follow(DeviceChoices.LISTS, () -> discovery.onChosen(true));

@@ -59,7 +59,7 @@ public final class HomeAssistantFeature implements Feature {
             .collection(
                 "home-assistant-users", String.class, (password, each) -> each.of(null, password));
     if (context.configuration().features().get(AppKeys.SECTION) instanceof AppKeys keys) {
-      if (keys.token() != null && !context.node().isIsolated()) {
+      if (keys.token() != null && !context.isIsolated()) {
         workers.add(
             Worker.virtual(
                 "supervisor",
@@ -67,8 +67,7 @@ public final class HomeAssistantFeature implements Feature {
       }
       workers.add(
           Worker.platform(
-              "app-backup",
-              new BackupRequests(context.configuration().data(), context.node().backups())));
+              "app-backup", new BackupRequests(context.configuration().data(), context.backups())));
       context.on(FeatureContext.Stage.OPENING, () -> workers.forEach(Worker::start));
     }
   }

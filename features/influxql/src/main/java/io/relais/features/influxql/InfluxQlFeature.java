@@ -21,9 +21,7 @@ public final class InfluxQlFeature implements Feature {
             operations.addForeign(
                 "/query",
                 new QueryEndpoint(
-                    telemetry::flushedHistory,
-                    context.clock()::instant,
-                    context.node().options().memoryBytes()));
+                    telemetry::flushedHistory, context.clock()::instant, context.memoryBytes()));
             operations.addForeign("/ping", new FixedEndpoint(null));
             operations.addForeign("/write", new FixedEndpoint(READ_ONLY));
             operations.addForeign("/api/v2/write", new FixedEndpoint(READ_ONLY));

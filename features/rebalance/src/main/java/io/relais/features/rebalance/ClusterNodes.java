@@ -1,9 +1,10 @@
 package io.relais.features.rebalance;
 
+import io.relais.broker.Broker;
 import io.relais.broker.control.ApiException;
 import io.relais.cluster.Store;
 import io.relais.features.rebalance.Rebalancing.Load;
-import io.relais.node.Node;
+import io.relais.node.ListenerStatus;
 import io.relais.node.ServingListener;
 import io.relais.rest.NodeRpc;
 import java.io.IOException;
@@ -22,44 +23,43 @@ final class ClusterNodes implements Rebalancing.Cluster {
 
   record Moved(List<String> clientIds) {}
 
-  private final Node node;
+  private final Broker broker;
+  private final ListenerStatus listeners;
   private final Store store;
   private final NodeRpc.Question<Boolean, Load> load;
   private final NodeRpc.Question<Order, Moved> order;
 
-  ClusterNodes(Node node) {
-    this.node = node;
-    store = node.broker().administration().store();
+  ClusterNodes(Broker broker, ListenerStatus listeners, NodeRpc questions) {
+    this.broker = broker;
+    this.listeners = listeners;
+    store = broker.administration().store();
     // Nodes of 1.1.0 do not report whom they have moved. They use other names, and take no part.
     load =
-        node.api()
-            .questions()
-            .define(
-                "rebalance count",
-                Boolean.class,
-                Load.class,
-                unused ->
-                    ownLoad()
-                        .orElseThrow(() -> ApiException.unavailable("This node is not ready")));
-    order = node.api().questions().define("rebalance move", Order.class, Moved.class, this::obey);
+        questions.define(
+            "rebalance count",
+            Boolean.class,
+            Load.class,
+            unused ->
+                ownLoad().orElseThrow(() -> ApiException.unavailable("This node is not ready")));
+    order = questions.define("rebalance move", Order.class, Moved.class, this::obey);
   }
 
   private Optional<Load> ownLoad() {
     return Optional.ofNullable(store.control())
-        .filter(unused -> node.isReady() && store.takesClients())
+        .filter(unused -> listeners.isReady() && store.takesClients())
         .map(
             cluster ->
                 new Load(
                     store.node(),
                     cluster.clientAddress(),
-                    node.serving().stream().mapToInt(ServingListener::connections).sum()));
+                    listeners.serving().stream().mapToInt(ServingListener::connections).sum()));
   }
 
   private Moved obey(Order given) throws IOException {
     String address = given.address.isEmpty() ? null : given.address;
     try {
       return new Moved(
-          node.broker()
+          broker
               .moveClients(address, given.clients)
               .get(NodeRpc.PATIENTLY.toMillis(), TimeUnit.MILLISECONDS));
     } catch (ExecutionException | TimeoutException e) {

@@ -37,7 +37,7 @@ public final class RebalanceFeature implements Feature {
 
   private RebalanceFeature(FeatureContext context) {
     this.context = context;
-    nodes = new ClusterNodes(context.node());
+    nodes = new ClusterNodes(context.mqttBroker(), context.listeners(), context.api().questions());
     context.routes(this::addTo);
   }
 
@@ -68,10 +68,10 @@ public final class RebalanceFeature implements Feature {
     if (nodes.loads().size() < 2) {
       throw ApiException.conflict("Fewer than two nodes of this version are ready");
     }
-    context.node().api().audit().note(call, null, Map.of("perSecond", perSecond));
+    context.api().audit().note(call, null, Map.of("perSecond", perSecond));
     close();
     var rebalancing = new Rebalancing(nodes, perSecond);
-    Clock clock = context.node().clock();
+    Clock clock = context.clock();
     last = rebalancing;
     worker = Worker.virtual("rebalance", () -> rebalancing.step(clock.nanos()));
     worker.start();
@@ -82,7 +82,7 @@ public final class RebalanceFeature implements Feature {
     if (last != null) {
       last.stop("an operator has stopped it");
     }
-    context.node().api().audit().note(call, null, null);
+    context.api().audit().note(call, null, null);
     return null;
   }
 

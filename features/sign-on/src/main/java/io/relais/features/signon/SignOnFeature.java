@@ -71,8 +71,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
 
   private SignOnFeature(FeatureContext context) throws IOException {
     // A copy would use up the refresh tokens of the real node.
-    OidcConfiguration keys =
-        context.node().isIsolated() ? null : context.configuration().admin().oidc();
+    OidcConfiguration keys = context.isIsolated() ? null : context.configuration().admin().oidc();
     Clock clock = context.clock();
     if (keys == null) {
       configured = null;

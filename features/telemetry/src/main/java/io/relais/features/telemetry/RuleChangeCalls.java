@@ -9,6 +9,7 @@ import io.relais.api.RuleDefinition;
 import io.relais.api.RulePreview;
 import io.relais.api.RuleSamples;
 import io.relais.broker.AccessControl;
+import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
@@ -16,8 +17,8 @@ import io.relais.features.telemetry.proposal.Questions;
 import io.relais.features.telemetry.proposal.RuleProposal;
 import io.relais.features.telemetry.stream.Telemetry;
 import io.relais.features.telemetry.stream.TelemetrySettings;
+import io.relais.node.ApiParts;
 import io.relais.node.ConfigurationCalls;
-import io.relais.node.Node;
 import io.relais.node.RunningConfiguration;
 import io.relais.node.declared.Declarations;
 import io.relais.protocol.Topics;
@@ -65,16 +66,22 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
   private final Runnable refresh;
 
   /// @param refresh puts the rules of devices into effect
-  RuleChangeCalls(Node node, Telemetry telemetry, DeviceRuleStore deviceRules, Runnable refresh) {
+  RuleChangeCalls(
+      Administration broker,
+      RunningConfiguration running,
+      ApiParts api,
+      Telemetry telemetry,
+      DeviceRuleStore deviceRules,
+      Runnable refresh) {
     this.telemetry = telemetry;
     this.deviceRules = deviceRules;
     this.refresh = refresh;
-    documents = DocumentStore.of(node.broker().administration());
-    births = node.broker().administration().store().births();
-    access = node.broker().administration().access();
-    running = node.running();
-    configuration = node.api().configuration();
-    audit = node.api().audit();
+    documents = DocumentStore.of(broker);
+    births = broker.store().births();
+    access = broker.access();
+    this.running = running;
+    configuration = api.configuration();
+    audit = api.audit();
   }
 
   public void addTo(Operations operations) {

@@ -11,7 +11,6 @@ import io.relais.features.telemetry.stream.TelemetrySettings;
 import io.relais.node.Feature;
 import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
-import io.relais.node.Node;
 import io.relais.node.extension.RunningPlugins;
 import io.relais.node.feature.MessageInspector;
 import io.relais.node.feature.Trouble;
@@ -47,7 +46,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     }
   }
 
-  private final Node node;
+  private final FeatureContext context;
   private final Store store;
   private final AlarmsFeature alarms;
   private final Telemetry telemetry;
@@ -60,25 +59,25 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   private @Nullable TelemetrySettings configured; // null: it waits for a configuration that fits
 
   private TelemetryFeature(FeatureContext context) throws IOException {
-    node = context.node();
+    this.context = context;
     store = context.broker().store();
     alarms = context.require(new AlarmsFeature.Factory());
-    TelemetrySettings settings = settings(context.configuration(), node.plugins());
+    TelemetrySettings settings = settings(context.configuration(), context.plugins());
     deviceRules = new DeviceRuleStore(context.documents());
-    Path data = node.data();
+    Path data = context.data();
     telemetry =
         new Telemetry(
             store,
             data == null ? null : data.resolve(DataDirectory.HISTORY),
-            node.options().memoryBytes(),
+            context.memoryBytes(),
             settings,
             context.clock());
     endedAlarms = new EndedAlarms(context.documents());
-    if (node.isIsolated()) {
+    if (context.isIsolated()) {
       telemetry.holdSinks();
     }
     // Without the settings of the API, it would delete their backlogs and use the wrong retention.
-    if (node.running().unfit() == null) {
+    if (context.running().unfit() == null) {
       try {
         apply(settings);
       } catch (RuntimeException e) {
@@ -86,16 +85,23 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
         throw e;
       }
     }
-    history = new HistoryCalls(telemetry, node.clock());
+    history = new HistoryCalls(telemetry, context.clock());
     boards =
         new BoardCalls(
             context.broker(),
             history,
             alarms::watches,
             caller -> tileDevices.apply(caller),
-            node.api().audit(),
-            node.clock());
-    ruleChanges = new RuleChangeCalls(node, telemetry, deviceRules, this::refresh);
+            context.api().audit(),
+            context.clock());
+    ruleChanges =
+        new RuleChangeCalls(
+            context.broker(),
+            context.running(),
+            context.api(),
+            telemetry,
+            deviceRules,
+            this::refresh);
     context.broker().documentChanges().follow(DeviceRuleStore.COLLECTION, this::refresh);
     context.broker().documentChanges().follow(DeviceRuleStore.SINK_TAGS, this::refresh);
     context.limits(telemetry::limits);
@@ -108,10 +114,10 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   }
 
   private void addTo(Operations operations) {
-    AuditLog audit = node.api().audit();
-    Clock clock = node.clock();
+    AuditLog audit = context.api().audit();
+    Clock clock = context.clock();
 
-    new TelemetryCalls(telemetry, store, node.running(), audit, clock).addTo(operations);
+    new TelemetryCalls(telemetry, store, context.running(), audit, clock).addTo(operations);
     history.addTo(operations);
     boards.addTo(operations);
     new HistoryDeletionCalls(telemetry, store, audit, clock).addTo(operations);
@@ -153,7 +159,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   @Override
   public Runnable reconfigure(Configuration next) throws IOException {
     DeviceSinks.requireKept(telemetry.settings(), deviceRules.all(), next.telemetry());
-    return () -> apply(settings(next, node.plugins()));
+    return () -> apply(settings(next, context.plugins()));
   }
 
   @Override

@@ -42,12 +42,12 @@ public final class WebhooksFeature implements Feature, EntryTester {
 
   private WebhooksFeature(FeatureContext context) throws IOException {
     clock = context.clock();
-    isIsolated = context.node().isIsolated();
+    isIsolated = context.isIsolated();
     webhooks = new Webhooks(context.taps());
     reconfigure(context.configuration()).run();
     context.on(Stage.STOPPED, webhooks::close);
     context.routes(
-        new WebhookCalls(webhooks, context.documents().node(), context.node().api().audit(), clock)
+        new WebhookCalls(webhooks, context.documents().node(), context.api().audit(), clock)
             ::addTo);
     context.alarms(List.of(FAILING), this::troubles);
     context.metrics(this::measure);

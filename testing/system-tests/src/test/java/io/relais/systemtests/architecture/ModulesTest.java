@@ -12,6 +12,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import io.relais.formats.tls.ServerDefaults;
+import io.relais.node.Node;
 import io.relais.server.config.BridgeConfiguration;
 import io.relais.server.config.HistoryConfiguration;
 import io.relais.storage.State;
@@ -190,6 +191,18 @@ class ModulesTest {
             .allMatch(name -> Files.exists(Product.ROOT.resolve("core/" + name + "/pom.xml")));
       }
     }
+  }
+
+  @Test
+  void no_feature_depends_on_the_whole_node() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.relais.features..")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(Node.class)
+        .because("FeatureContext provides the parts that a feature needs")
+        .check(Product.CLASSES);
   }
 
   @Test
