@@ -63,7 +63,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
   private final TenantMembers tenantMembers;
   private final Features features = new Features();
   private final Backups backups = new Backups(this);
-  private final Clock clock = Clock.SYSTEM;
+  private final Clock clock;
   private final boolean isIsolated;
   private volatile boolean ready;
 
@@ -84,11 +84,12 @@ public final class Node implements ListenerStatus, AutoCloseable {
   ///
   /// @param given values that override those that were set with the API
   /// @throws IOException with the address or file that causes the problem. Then nothing is running
-  public static Node start(Loaded given, NodeOptions options) throws IOException {
-    return start(given, options, Features.onClassPath());
+  public static Node start(Loaded given, Clock clock, NodeOptions options) throws IOException {
+    return start(given, clock, options, Features.onClassPath());
   }
 
-  static Node start(Loaded given, NodeOptions options, List<FeatureFactory<?>> factories)
+  static Node start(
+      Loaded given, Clock clock, NodeOptions options, List<FeatureFactory<?>> factories)
       throws IOException {
     Plugins installed = given.schema().plugins();
     AdminListener.Launcher admin =
@@ -133,7 +134,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
     }
 
     closedAfter.addAll(List.of(startup.sources(), plugins));
-    var node = new Node(options, plugins, startup, store, closedAfter);
+    var node = new Node(clock, options, plugins, startup, store, closedAfter);
     try {
       node.open(factories, admin, keyring, exchange);
     } catch (IOException e) {
@@ -147,11 +148,13 @@ public final class Node implements ListenerStatus, AutoCloseable {
   }
 
   private Node(
+      Clock clock,
       NodeOptions options,
       RunningPlugins plugins,
       StartupConfiguration startup,
       Store store,
       List<AutoCloseable> closedAfter) {
+    this.clock = clock;
     this.options = options;
     this.plugins = plugins;
     this.startup = startup;

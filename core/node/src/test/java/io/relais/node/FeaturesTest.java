@@ -9,6 +9,7 @@ import io.relais.features.SectionPlugin;
 import io.relais.node.FeatureContext.Stage;
 import io.relais.node.extension.HostExtensions;
 import io.relais.node.extension.Plugins;
+import io.relais.runtime.Clock;
 import io.relais.server.config.Applies;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationLoader;
@@ -108,7 +109,10 @@ class FeaturesTest {
             _ -> {},
             _ -> {});
     return Node.start(
-        ConfigurationLoader.load(sources, Plugins.NONE.with(KEYS)), options, features);
+        ConfigurationLoader.load(sources, Plugins.NONE.with(KEYS)),
+        Clock.SYSTEM,
+        options,
+        features);
   }
 
   @Test

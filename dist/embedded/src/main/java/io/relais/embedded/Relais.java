@@ -17,6 +17,7 @@ import io.relais.node.NodeOptions;
 import io.relais.node.ServingListener;
 import io.relais.node.extension.HostExtensions;
 import io.relais.node.extension.NodeBroker;
+import io.relais.runtime.Clock;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
@@ -93,6 +94,7 @@ public final class Relais implements Broker, AutoCloseable {
       node =
           Node.start(
               loaded,
+              Clock.SYSTEM,
               new NodeOptions(
                   version,
                   failure::complete,

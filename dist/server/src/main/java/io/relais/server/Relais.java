@@ -13,6 +13,7 @@ import io.relais.node.AdminListener;
 import io.relais.node.Node;
 import io.relais.node.NodeOptions;
 import io.relais.node.extension.HostExtensions;
+import io.relais.runtime.Clock;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
@@ -106,6 +107,7 @@ public final class Relais implements AutoCloseable {
     return new Relais(
         Node.start(
             given,
+            Clock.SYSTEM,
             new NodeOptions(
                 version,
                 failed,

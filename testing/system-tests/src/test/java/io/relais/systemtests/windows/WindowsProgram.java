@@ -9,6 +9,7 @@ import io.relais.broker.access.Policy;
 import io.relais.node.Node;
 import io.relais.node.NodeOptions;
 import io.relais.node.extension.HostExtensions;
+import io.relais.runtime.Clock;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.store.StoreFiles;
 import io.relais.spi.Message;
@@ -72,6 +73,7 @@ final class WindowsProgram {
         new ConfigurationLoader.Sources(null, Map.of(), List.of(), all, false, null, true);
     return Node.start(
         ConfigurationLoader.load(sources),
+        Clock.SYSTEM,
         new NodeOptions(
             "test",
             failure -> System.out.println("The node has failed: " + failure),
