@@ -7,6 +7,7 @@ import io.relais.admin.account.Tokens;
 import io.relais.admin.monitor.Sums;
 import io.relais.api.Account;
 import io.relais.api.AuditEntry;
+import io.relais.api.Items;
 import io.relais.api.Key;
 import io.relais.api.Role;
 import io.relais.api.Rule;
@@ -77,12 +78,12 @@ public final class AccessCalls {
             "Change the role or password of an account")
         .takes(Account.class)
         .unbounded()
-        .by(this::changeAccount);
+        .does(this::changeAccount);
     operations
         .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
         .query(REVOKE, boolean.class, REVOKE_IS)
         .unbounded()
-        .by(this::dropAccount);
+        .does(this::dropAccount);
     operations
         .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
         .query(
@@ -100,7 +101,7 @@ public final class AccessCalls {
     operations
         .delete("/api/v1/keys/{id}", Role.ADMINISTRATOR, "Remove an API key")
         .query(REVOKE, boolean.class, REVOKE_IS)
-        .by(this::dropKey);
+        .does(this::dropKey);
     operations
         .get(
             "/api/v1/authorization/rules",
@@ -111,7 +112,7 @@ public final class AccessCalls {
     operations
         .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all rules")
         .takes(Rule[].class)
-        .by(this::setRules);
+        .does(this::setRules);
     operations
         .post(
             "/api/v1/authorization/rules/copy-to-store",
@@ -145,11 +146,11 @@ public final class AccessCalls {
     return stored == null ? null : new Account(username, stored.role(), null, stored.createdAt());
   }
 
-  private Object accounts(Call call) {
+  private Items<Account> accounts(Call call) {
     return Pages.of(accounts.names(), call, this::account);
   }
 
-  private Object makeAccount(Call call) {
+  private Account makeAccount(Call call) {
     Account given = call.body(Account.class);
     var check = new FieldCheck();
     String username = check.name("username", given.username());
@@ -173,7 +174,7 @@ public final class AccessCalls {
     return stored;
   }
 
-  private @Nullable Object changeAccount(Call call) {
+  private void changeAccount(Call call) {
     String username = call.path("username");
     Account given = call.body(Account.class);
     Accounts.Stored stored = existing(username);
@@ -196,10 +197,9 @@ public final class AccessCalls {
       tokens.closeOthers(username, call.caller().tokenId());
     }
     audit.note(call, before, account(username));
-    return null;
   }
 
-  private @Nullable Object dropAccount(Call call) {
+  private void dropAccount(Call call) {
     String username = call.path("username");
     existing(username);
     if (accounts.isLastAdministrator(username)) {
@@ -211,7 +211,6 @@ public final class AccessCalls {
     tokens.closeOthers(username, "");
     audit.note(call, before, null);
     settleKeysOf(KeyCreators.ACCOUNT + username, revokes, call);
-    return null;
   }
 
   // ---- keys
@@ -232,7 +231,7 @@ public final class AccessCalls {
             creator(id));
   }
 
-  private Object keys(Call call) {
+  private Items<Key> keys(Call call) {
     String creator = call.query("createdBy");
     if (creator != null
         && !creator.startsWith(KeyCreators.KEY)
@@ -266,7 +265,7 @@ public final class AccessCalls {
     }
   }
 
-  private Object makeKey(Call call) {
+  private Key makeKey(Call call) {
     Key given = call.body(Key.class);
     Instant now = Instant.now();
     var check = new FieldCheck();
@@ -297,7 +296,7 @@ public final class AccessCalls {
         creator(made.id()));
   }
 
-  private @Nullable Object dropKey(Call call) {
+  private void dropKey(Call call) {
     String id = call.path("id");
     Key before = key(id);
     boolean revokes = call.flag(REVOKE);
@@ -306,20 +305,18 @@ public final class AccessCalls {
     }
     audit.note(call, before, null);
     settleKeysOf(KeyCreators.KEY + id, revokes, call);
-    return null;
   }
 
   // ---- rules
 
-  private @Nullable Object setRules(Call call) {
+  private void setRules(Call call) {
     List<Rule> before = rules.inForce();
     List<Rule> wanted = Arrays.asList(call.body(Rule[].class));
     rules.set(wanted);
     audit.note(call, before, wanted);
-    return null;
   }
 
-  private Object copyRules(Call call) {
+  private List<Rule> copyRules(Call call) {
     List<Rule> before = rules.inStore();
     List<Rule> copied = rules.copyToStore();
     audit.note(call, before, copied);

@@ -12,7 +12,6 @@ import io.relais.rest.Call;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 /// Lists, creates and removes bans.
 public final class BanCalls {
@@ -40,10 +39,10 @@ public final class BanCalls {
         .gives(Ban.class)
         .creates()
         .by(this::make);
-    operations.delete("/api/v1/bans/{id}", Role.OPERATOR, "Remove a ban").by(this::drop);
+    operations.delete("/api/v1/bans/{id}", Role.OPERATOR, "Remove a ban").does(this::drop);
   }
 
-  private Object make(Call call) {
+  private Ban make(Call call) {
     Ban given = call.body(Ban.class);
     var check = new FieldCheck();
     check.present("kind", given.kind(), BanKind.CLIENT);
@@ -70,13 +69,12 @@ public final class BanCalls {
     return made;
   }
 
-  private @Nullable Object drop(Call call) {
+  private void drop(Call call) {
     String id = call.path("id");
     Ban before = bans.remove(id);
     if (before == null) {
       throw ApiException.notFound("There is no ban '" + id + "'");
     }
     audit.note(call, before, null);
-    return null;
   }
 }

@@ -91,7 +91,7 @@ public final class ClientCalls {
         .delete("/api/v1/clients/{clientId}", Role.OPERATOR, "Disconnect a client")
         .query("session", boolean.class, "Also remove its session")
         .ofClient()
-        .by(this::disconnect);
+        .does(this::disconnect);
     operations
         .delete(
             "/api/v1/clients/{clientId}/subscriptions",
@@ -100,7 +100,7 @@ public final class ClientCalls {
         .query("filter", String.class, "Topic filter, as the list of subscriptions shows it")
         .requires("filter")
         .ofClient()
-        .by(this::unsubscribe);
+        .does(this::unsubscribe);
     operations
         .get(
             "/api/v1/clients/{clientId}/queue",
@@ -116,7 +116,7 @@ public final class ClientCalls {
         .by(this::subscriptions);
   }
 
-  private Object clients(Call call) {
+  private Items<Client> clients(Call call) {
     Predicate<String> wanted = call.holding("filter").and(ofNode(broker, call));
     Boolean connected = call.query("connected") == null ? null : call.flag("connected");
     var check = new FieldCheck();
@@ -172,7 +172,7 @@ public final class ClientCalls {
     };
   }
 
-  private Object client(Call call) {
+  private Client client(Call call) {
     return told(existing(call.path("clientId")));
   }
 
@@ -219,7 +219,7 @@ public final class ClientCalls {
     };
   }
 
-  private @Nullable Object disconnect(Call call) {
+  private void disconnect(Call call) {
     String clientId = call.path("clientId");
     Client before = told(existing(clientId));
     boolean session = call.flag("session");
@@ -228,10 +228,9 @@ public final class ClientCalls {
       throw ApiException.conflict("The client '" + clientId + "' is not connected");
     }
     audit.note(call, before, null);
-    return null;
   }
 
-  private @Nullable Object unsubscribe(Call call) {
+  private void unsubscribe(Call call) {
     String clientId = call.path("clientId");
     var check = new FieldCheck();
     String text = check.present("filter", call.query("filter"), "#");
@@ -243,10 +242,9 @@ public final class ClientCalls {
           "The client '%s' has not subscribed to '%s'".formatted(clientId, text));
     }
     audit.note(call, Map.of("clientId", clientId, "filter", text), null);
-    return null;
   }
 
-  private Object queue(Call call) {
+  private Items<QueuedMessage> queue(Call call) {
     String clientId = call.path("clientId");
     existing(clientId);
     int limit = call.limit();
@@ -281,7 +279,7 @@ public final class ClientCalls {
         expires == 0 ? null : broker.store().calendar().toInstant(expires));
   }
 
-  private Object subscriptions(Call call) {
+  private Items<Subscription> subscriptions(Call call) {
     String clientId = call.query("clientId");
     String cursor = call.cursor();
     int limit = call.limit();

@@ -36,6 +36,10 @@ public final class ClusterCalls {
     @Nullable Object make(Call call, ClusterControl cluster) throws Refused;
   }
 
+  private interface Action {
+    void run(Call call, ClusterControl cluster) throws Refused;
+  }
+
   private final Store store;
   private final AuditLog audit;
 
@@ -54,19 +58,19 @@ public final class ClusterCalls {
         .by(inCluster(this::add));
     operations
         .delete("/api/v1/nodes/{id}", Role.ADMINISTRATOR, "Remove a node from the cluster")
-        .by(inCluster(this::remove));
+        .by(inClusterWithoutResult(this::remove));
     operations
         .put(
             "/api/v1/nodes/{id}/drain",
             Role.ADMINISTRATOR,
             "Send the clients of a node to the other nodes")
-        .by(inCluster(this::drain));
+        .by(inClusterWithoutResult(this::drain));
     operations
         .delete(
             "/api/v1/nodes/{id}/drain",
             Role.ADMINISTRATOR,
             "Let a drained node accept clients again")
-        .by(inCluster(this::resume));
+        .by(inClusterWithoutResult(this::resume));
     operations
         .post("/api/v1/cluster/transfer", Role.ADMINISTRATOR, "Make another node the leader")
         .takes(Leader.class)
@@ -77,7 +81,15 @@ public final class ClusterCalls {
             "/api/v1/cluster/finalize",
             Role.ADMINISTRATOR,
             "Finish an upgrade: switch on the newest cluster format, which earlier versions cannot read")
-        .by(inCluster(this::finalizeUpgrade));
+        .by(inClusterWithoutResult(this::finalizeUpgrade));
+  }
+
+  private Operation.Handler inClusterWithoutResult(Action action) {
+    return inCluster(
+        (call, cluster) -> {
+          action.run(call, cluster);
+          return null;
+        });
   }
 
   private Operation.Handler inCluster(Change change) {
@@ -95,7 +107,7 @@ public final class ClusterCalls {
     };
   }
 
-  private Object add(Call call, ClusterControl cluster) throws Refused {
+  private NewNode add(Call call, ClusterControl cluster) throws Refused {
     NewNode given = call.body(NewNode.class);
     String id = given.id();
     if (id == null || !NAME.matcher(id).matches()) {
@@ -128,35 +140,31 @@ public final class ClusterCalls {
         Integer.parseInt(parts.group("port")));
   }
 
-  private @Nullable Object remove(Call call, ClusterControl cluster) throws Refused {
+  private void remove(Call call, ClusterControl cluster) throws Refused {
     cluster.remove(member(call.path("id"), cluster), () -> audit.note(call, null, null));
-    return null;
   }
 
-  private @Nullable Object drain(Call call, ClusterControl cluster) throws Refused {
+  private void drain(Call call, ClusterControl cluster) throws Refused {
     cluster.drain(member(call.path("id"), cluster));
     audit.note(call, null, null);
-    return null;
   }
 
-  private @Nullable Object resume(Call call, ClusterControl cluster) throws Refused {
+  private void resume(Call call, ClusterControl cluster) throws Refused {
     cluster.resume(member(call.path("id"), cluster));
     audit.note(call, null, null);
-    return null;
   }
 
-  private Object transfer(Call call, ClusterControl cluster) throws Refused {
+  private Leader transfer(Call call, ClusterControl cluster) throws Refused {
     String to = call.body(Leader.class).node();
     var leader = new Leader(cluster.transfer(to == null ? null : member(to, cluster)));
     audit.note(call, null, leader);
     return leader;
   }
 
-  private @Nullable Object finalizeUpgrade(Call call, ClusterControl cluster) throws Refused {
+  private void finalizeUpgrade(Call call, ClusterControl cluster) throws Refused {
     int before = cluster.format();
     cluster.finalizeUpgrade();
     audit.note(call, Map.of("format", before), Map.of("format", cluster.format()));
-    return null;
   }
 
   private static String member(String id, ClusterControl cluster) {

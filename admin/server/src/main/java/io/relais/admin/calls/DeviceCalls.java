@@ -81,10 +81,10 @@ public final class DeviceCalls {
             "/api/v1/devices/{clientId}",
             Role.OPERATOR,
             "Forget the past of a device; its connection and session stay")
-        .by(this::forget);
+        .does(this::forget);
   }
 
-  private Object list(Call call) {
+  private Items<Device> list(Call call) {
     Only only = call.choice("only", Only.class);
     String text = Objects.requireNonNullElse(call.query("filter"), "").toLowerCase(Locale.ROOT);
     int limit = call.limit();
@@ -129,7 +129,7 @@ public final class DeviceCalls {
     };
   }
 
-  private Object one(Call call) {
+  private Device one(Call call) {
     List<String> id = List.of(call.path("clientId"));
     NodeAnswers<Known> known = askAll(new Wanted(id, DeviceFacts.VALUES_MAX));
     List<DeviceFacts> found = joined(id, known);
@@ -140,7 +140,7 @@ public final class DeviceCalls {
     return told(found.getFirst(), state(found.getFirst(), known), call.caller(), known.missing());
   }
 
-  private @Nullable Object forget(Call call) {
+  private void forget(Call call) {
     String id = call.path("clientId");
     var unused = forgetOwn(id);
     List<String> missing = forgetting.askOthers(id, NodeRpc.PATIENTLY).missing();
@@ -150,7 +150,6 @@ public final class DeviceCalls {
           "This worked on all nodes except %s; repeat it when they answer again"
               .formatted(String.join(", ", missing)));
     }
-    return null;
   }
 
   // ---- the part of this node

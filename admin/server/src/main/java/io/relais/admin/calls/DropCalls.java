@@ -52,7 +52,7 @@ public final class DropCalls {
         .by(call -> new Items<>(reasons(), null));
   }
 
-  private Object drops(Call call) {
+  private Items<Drop> drops(Call call) {
     Predicate<io.relais.broker.count.Drop> wanted =
         reason(call.query("reason")).and(client(call.query("clientId"))).and(topic(call));
     String cursor = call.cursor();

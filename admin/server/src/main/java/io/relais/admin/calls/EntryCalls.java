@@ -62,7 +62,7 @@ public final class EntryCalls {
         .by(this::testDraft);
   }
 
-  private Object show(Call call) {
+  private ConfigurationSection show(Call call) {
     EntrySchema schema = schema(call);
     String section = call.path("section");
     if (!schema.isList()) {
@@ -130,7 +130,7 @@ public final class EntryCalls {
     return entries;
   }
 
-  private Object testDraft(Call call) {
+  private SinkCheck testDraft(Call call) {
     EntrySchema schema = schema(call);
     ConfigurationEntry draft = call.body(ConfigurationEntry.class);
     if (draft.value() == null || !draft.value().isObject()) {

@@ -68,7 +68,7 @@ public final class InsightCalls {
         .by(this::slow);
     operations
         .delete("/api/v1/slow-subscribers", Role.OPERATOR, "Clear the list of slow subscribers")
-        .by(this::forgetSlow);
+        .does(this::forgetSlow);
     operations
         .get("/api/v1/topic-metrics", Role.VIEWER, "List message counts by topic filter")
         .givesPageOf(TopicMetrics.class)
@@ -87,7 +87,7 @@ public final class InsightCalls {
         .by(this::count);
     operations
         .delete("/api/v1/topic-metrics/{filter}", Role.OPERATOR, "Stop counting a topic filter")
-        .by(this::countNoMore);
+        .does(this::countNoMore);
     operations
         .get(
             "/api/v1/topics", Role.VIEWER, "List the topic filters that clients have subscribed to")
@@ -105,7 +105,7 @@ public final class InsightCalls {
         .by(this::delayed);
     operations
         .delete("/api/v1/delayed/{id}", Role.OPERATOR, "Remove a delayed message")
-        .by(this::dropDelayed);
+        .does(this::dropDelayed);
     operations
         .get(
             "/api/v1/clients/{clientId}/in-flight",
@@ -128,7 +128,7 @@ public final class InsightCalls {
 
   // ---- slow subscribers
 
-  private Object slow(Call call) {
+  private Items<SlowSubscriber> slow(Call call) {
     List<SlowSubscriber> all =
         BrokerAnswers.await(broker.measurements().slowSubscribers()).stream()
             .map(this::slowSubscriber)
@@ -172,12 +172,11 @@ public final class InsightCalls {
         broker.store().node());
   }
 
-  private @Nullable Object forgetSlow(Call call) {
+  private void forgetSlow(Call call) {
     forgetSlowHere();
     var unused =
         forgetSlow.askOthers(true, NodeRpc.PATIENTLY); // the list names nodes that are missing
     audit.note(call, null, null);
-    return null;
   }
 
   private boolean forgetSlowHere() {
@@ -187,7 +186,7 @@ public final class InsightCalls {
 
   // ---- counts by topic
 
-  private Object count(Call call) {
+  private TopicMetrics count(Call call) {
     String given = call.body(TopicMetricsRequest.class).filter();
     var check = new FieldCheck();
     String filter = check.present("filter", given, "");
@@ -202,18 +201,17 @@ public final class InsightCalls {
     return made;
   }
 
-  private @Nullable Object countNoMore(Call call) {
+  private void countNoMore(Call call) {
     String filter = call.path("filter");
     if (topics.remove(filter) == null) {
       throw ApiException.notFound("'" + filter + "' is not counted");
     }
     audit.note(call, Map.of("filter", filter), null);
-    return null;
   }
 
   // ---- filters, sessions, delayed messages
 
-  private Object filters(Call call) {
+  private Items<Topic> filters(Call call) {
     String text = call.query("filter");
     String topic = call.query("topic");
     new FieldCheck()
@@ -232,7 +230,7 @@ public final class InsightCalls {
         Call.cursor(page.next()));
   }
 
-  private Object sessions(Call call) {
+  private Items<KeptSession> sessions(Call call) {
     Boolean connected = call.query("connected") == null ? null : call.flag("connected");
     Page<io.relais.storage.KeptSession> page =
         BrokerAnswers.await(
@@ -262,7 +260,7 @@ public final class InsightCalls {
         node);
   }
 
-  private Object delayed(Call call) {
+  private Items<DelayedMessage> delayed(Call call) {
     return Pages.first(
         BrokerAnswers.await(broker.messages().delayed(call.cursor(0), call.limit() + 1)),
         call,
@@ -282,7 +280,7 @@ public final class InsightCalls {
         broker.store().calendar().toInstant(one.dueAtMillis()));
   }
 
-  private @Nullable Object dropDelayed(Call call) {
+  private void dropDelayed(Call call) {
     String id = call.path("id");
     boolean found =
         id.matches("[0-9]{1,18}")
@@ -291,10 +289,9 @@ public final class InsightCalls {
       throw ApiException.notFound("There is no delayed message with the ID '" + id + "'");
     }
     audit.note(call, Map.of("id", id), null);
-    return null;
   }
 
-  private Object inFlight(Call call) {
+  private Items<InFlightMessage> inFlight(Call call) {
     String clientId = call.path("clientId");
     if (BrokerAnswers.await(broker.clients().get(clientId)) == null) {
       throw ApiException.notFound("There is no client '" + clientId + "'");

@@ -88,7 +88,7 @@ public final class MessageCalls {
         .query("qos", int.class, "Highest QoS; default 2")
         .query("decode", boolean.class, "Whether binary payloads also come as JSON, in `decoded`")
         .givesOther("text/event-stream")
-        .by(this::subscribe);
+        .does(this::subscribe);
     operations
         .get("/api/v1/retained", Role.VIEWER, "List retained messages, by topic")
         .query("filter", String.class, "Topic filter; default #")
@@ -101,10 +101,10 @@ public final class MessageCalls {
             "Remove the retained message of a topic, or all that match a filter")
         .query("topic", String.class, "Topic")
         .query("filter", String.class, "Topic filter, instead of a topic")
-        .by(this::dropRetained);
+        .does(this::dropRetained);
   }
 
-  private Object publish(Call call) throws InterruptedException {
+  private PublishResult publish(Call call) throws InterruptedException {
     PublishRequest request = call.body(PublishRequest.class);
     var check = new FieldCheck();
     String topic = check.present("topic", request.topic(), "");
@@ -245,7 +245,7 @@ public final class MessageCalls {
     }
   }
 
-  private @Nullable Object subscribe(Call call) throws IOException, InterruptedException {
+  private void subscribe(Call call) throws IOException, InterruptedException {
     String filter = call.query("filter");
     var check = new FieldCheck();
     String wanted = check.present("filter", filter, "");
@@ -260,7 +260,6 @@ public final class MessageCalls {
     } finally {
       broker.messages().untap(wanted, stream);
     }
-    return null;
   }
 
   private void send(Call call, String filter, int qosMax, Stream stream)
@@ -328,7 +327,7 @@ public final class MessageCalls {
 
   // ---- retained
 
-  private Object retained(Call call) {
+  private Items<Retained> retained(Call call) {
     String filter = call.query("filter") == null ? "#" : call.query("filter");
     String wanted = String.valueOf(filter);
     new FieldCheck().none("filter", Topics.problemWithFilter(wanted)).throwIfAny();
@@ -349,7 +348,7 @@ public final class MessageCalls {
     return new Items<>(items, Call.cursor(page.next()));
   }
 
-  private @Nullable Object dropRetained(Call call) {
+  private void dropRetained(Call call) {
     String topic = call.query("topic");
     String filter = call.query("filter");
     var check = new FieldCheck();
@@ -368,7 +367,6 @@ public final class MessageCalls {
       long removed = dropAllRetained(filter);
       audit.note(call, Map.of("filter", filter, "removed", removed), null);
     }
-    return null;
   }
 
   private CompletableFuture<?> dropRetained(String topic) {

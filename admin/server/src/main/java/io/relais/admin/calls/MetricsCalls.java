@@ -68,7 +68,7 @@ public final class MetricsCalls {
             "Receive the metrics every second, as server-sent events")
         .givesOther("text/event-stream")
         .byNode()
-        .by(this::live);
+        .does(this::live);
   }
 
   /// @param node null: the whole cluster
@@ -92,7 +92,7 @@ public final class MetricsCalls {
     return sum;
   }
 
-  private Object history(Call call) {
+  private History history(Call call) {
     var check = new FieldCheck();
     String given = call.query("name") == null ? USUAL : String.valueOf(call.query("name"));
     List<String> names = List.of(given.split(",", -1));
@@ -124,7 +124,7 @@ public final class MetricsCalls {
     return new History(step, series, null);
   }
 
-  private @Nullable Object live(Call call) throws IOException, InterruptedException {
+  private void live(Call call) throws IOException, InterruptedException {
     String node = questions.chosen(call);
     try (var unused = places.take(call);
         EventStream events = EventStream.begin(call, "each second")) {
@@ -133,6 +133,5 @@ public final class MetricsCalls {
         events.flush();
       }
     }
-    return null;
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.admin.calls;
 
 import io.relais.admin.trace.WaitingEntries;
+import io.relais.api.Items;
 import io.relais.api.PastMessage;
 import io.relais.api.Role;
 import io.relais.broker.History;
@@ -54,7 +55,7 @@ public final class PastMessageCalls {
         .by(this::one);
   }
 
-  private Object list(Call call) {
+  private Items<PastMessage> list(Call call) {
     String clientId = call.query("clientId");
     String filter = call.query("topic");
     new FieldCheck()
@@ -74,7 +75,7 @@ public final class PastMessageCalls {
     return Pages.first(found, call, this::id, trace -> told(trace, false));
   }
 
-  private Object one(Call call) {
+  private PastMessage one(Call call) {
     String id = call.path("id");
     List<MessageTrace> found =
         BrokerAnswers.await(history.traces(trace -> id(trace).equals(id), 1));

@@ -20,7 +20,6 @@ import io.relais.storage.KeptQueue;
 import io.relais.storage.StreamState;
 import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /// Lists queues and streams, and deletes queues.
 public final class QueueCalls {
@@ -43,7 +42,7 @@ public final class QueueCalls {
             Role.OPERATOR,
             "Delete a queue with its messages, and disconnect its consumers")
         .query("filter", String.class, "The filter of the queue, if several have this name")
-        .by(this::delete);
+        .does(this::delete);
     operations
         .get("/api/v1/streams", Role.VIEWER, "List the streams that clients can replay")
         .givesPageOf(ReplayStream.class)
@@ -57,7 +56,7 @@ public final class QueueCalls {
                     null));
   }
 
-  private Object queues(Call call) {
+  private Items<NamedQueue> queues(Call call) {
     var all = new TreeMap<String, NamedQueue>();
     BrokerAnswers.await(broker.queues().list())
         .forEach(one -> all.put(one.filter().text(), queue(one)));
@@ -75,7 +74,7 @@ public final class QueueCalls {
         broker.queues().isConfigured(filter));
   }
 
-  private @Nullable Object delete(Call call) {
+  private void delete(Call call) {
     String name = call.path("name");
     String filter = call.query("filter");
     List<KeptQueue> found =
@@ -99,7 +98,6 @@ public final class QueueCalls {
     }
     BrokerAnswers.await(broker.queues().delete(found.getFirst().filter()));
     audit.note(call, before, null);
-    return null;
   }
 
   private static ReplayStream stream(ReplayStreams.Status status) {

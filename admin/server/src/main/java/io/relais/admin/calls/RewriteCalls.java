@@ -8,7 +8,6 @@ import io.relais.rest.Call;
 import io.relais.rest.Operations;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// API calls for the rules that rewrite topics.
 public final class RewriteCalls {
@@ -28,12 +27,11 @@ public final class RewriteCalls {
     operations
         .put("/api/v1/rewrite", Role.ADMINISTRATOR, "Replace all rules that rewrite topics")
         .takes(RewriteRule[].class)
-        .by(this::set);
+        .does(this::set);
   }
 
-  private @Nullable Object set(Call call) {
+  private void set(Call call) {
     List<RewriteRule> wanted = Arrays.asList(call.body(RewriteRule[].class));
     audit.note(call, rewriting.set(wanted), wanted);
-    return null;
   }
 }

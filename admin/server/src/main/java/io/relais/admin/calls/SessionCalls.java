@@ -20,7 +20,6 @@ import io.relais.rest.Operations;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// API calls to sign in and out.
 public final class SessionCalls {
@@ -75,14 +74,14 @@ public final class SessionCalls {
     operations
         .put("/api/v1/session/password", Role.VIEWER, "Change your password")
         .takes(PasswordChange.class)
-        .by(this::changePassword);
+        .does(this::changePassword);
     operations
         .delete("/api/v1/session", Role.VIEWER, "Sign out")
         .changes(Operation.Change.SHARED_IF_POSSIBLE)
-        .by(this::signOut);
+        .does(this::signOut);
     operations
         .delete("/api/v1/session/others", Role.VIEWER, "End all other sessions of your account")
-        .by(this::signOutOthers);
+        .does(this::signOutOthers);
   }
 
   private Session signIn(Call call) {
@@ -140,7 +139,7 @@ public final class SessionCalls {
     return new SignedIn(caller.plainName(), caller.role(), caller.expiresAt(), caller.mustChange());
   }
 
-  private @Nullable Object changePassword(Call call) {
+  private void changePassword(Call call) {
     Caller caller = call.caller();
     if (caller.tokenId().isEmpty()) {
       throw ApiException.forbidden("API keys have no password");
@@ -181,24 +180,21 @@ public final class SessionCalls {
     tokens.settle(caller.tokenId(), caller.name(), Instant.now());
     tokens.closeOthers(caller.name(), caller.tokenId());
     audit.note(call, null, null);
-    return null;
   }
 
-  private @Nullable Object signOut(Call call) throws InterruptedException {
+  private void signOut(Call call) throws InterruptedException {
     if (call.caller().tokenId().isEmpty()) {
       throw ApiException.forbidden("To delete a key, use DELETE /api/v1/keys/{id}");
     }
     tokens.close(call.caller().tokenId());
-    return null;
   }
 
-  private @Nullable Object signOutOthers(Call call) {
+  private void signOutOthers(Call call) {
     Caller caller = call.caller();
     if (caller.tokenId().isEmpty() || tokens.providerOf(caller.tokenId()) != null) {
       throw ApiException.forbidden("Only a session of a local account can end its other sessions");
     }
     tokens.closeOthers(caller.name(), caller.tokenId());
     audit.note(call, null, null);
-    return null;
   }
 }

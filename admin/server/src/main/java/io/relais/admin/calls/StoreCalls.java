@@ -31,7 +31,7 @@ public final class StoreCalls {
             "Download all data of the node as a zip file")
         .query("withoutHistory", boolean.class, "Leave out the telemetry history")
         .givesOther("application/zip")
-        .by(call -> backup(call, null));
+        .does(call -> backup(call, null));
     operations
         .post(
             "/api/v1/store/backup",
@@ -42,7 +42,7 @@ public final class StoreCalls {
         .takes(BackupRequest.class)
         .givesOther("application/zip")
         .changes(Operation.Change.NONE)
-        .by(call -> backup(call, passphrase(call)));
+        .does(call -> backup(call, passphrase(call)));
     operations
         .get(
             "/api/v1/store/secrets",
@@ -61,12 +61,11 @@ public final class StoreCalls {
     return given;
   }
 
-  private @Nullable Object backup(Call call, @Nullable String passphrase) throws IOException {
+  private void backup(Call call, @Nullable String passphrase) throws IOException {
     node.api().audit().note(call, null, null);
     Exchange exchange = call.exchange();
     node.backups().write(new Late(exchange), !call.flag("withoutHistory"), passphrase);
     exchange.getResponseBody().close();
-    return null;
   }
 
   /// Starts the answer with its first byte. Until then, an error can still be reported.

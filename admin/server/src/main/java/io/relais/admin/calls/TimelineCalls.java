@@ -2,6 +2,7 @@ package io.relais.admin.calls;
 
 import io.relais.admin.trace.RemoteWatches;
 import io.relais.admin.trace.WaitingEntries;
+import io.relais.api.Items;
 import io.relais.api.Role;
 import io.relais.api.TimelineEntry;
 import io.relais.broker.History;
@@ -19,7 +20,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// API calls for the packets of a client: past ones, and new ones as a stream. All nodes are asked,
 /// because a client can move from one to another.
@@ -60,10 +60,10 @@ public final class TimelineCalls {
             "Follow what a client does, as server-sent events; it does not have to be connected")
         .query("payloadBytes", int.class, "Bytes to show of each payload, up to 65536; default 0")
         .givesOther("text/event-stream")
-        .by(this::live);
+        .does(this::live);
   }
 
-  private Object timeline(Call call) {
+  private Items<TimelineEntry> timeline(Call call) {
     return OLDEST_FIRST.page(
         BrokerAnswers.await(history.timeline(call.path("clientId"))).stream()
             .map(entry -> WaitingEntries.told(entry, 0, questions.nameInCluster())),
@@ -77,7 +77,7 @@ public final class TimelineCalls {
             ChronoUnit.MICROS.between(Instant.EPOCH, entry.time()), entry.node(), entry.address());
   }
 
-  private @Nullable Object live(Call call) throws IOException, InterruptedException {
+  private void live(Call call) throws IOException, InterruptedException {
     String clientId = call.path("clientId");
     int payloadBytes = call.number("payloadBytes", 0, 0, PAYLOAD_BYTES_MAX);
     call.caller().needsForPayloads(payloadBytes);
@@ -89,7 +89,6 @@ public final class TimelineCalls {
     } finally {
       var unused2 = history.unwatch(watch);
     }
-    return null;
   }
 
   private void send(Call call, RemoteWatches.Fetch fetch, WaitingEntries waiting)

@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// API calls for traces.
 public final class TraceCalls {
@@ -76,7 +75,7 @@ public final class TraceCalls {
         .query("format", String.class, "json (a TimelineEntry on each line) or text; default json")
         .givesOther("application/x-ndjson")
         .byNode()
-        .by(this::download);
+        .does(this::download);
     operations
         .post("/api/v1/traces/{name}/stop", Role.OPERATOR, "Stop a trace, and keep its recording")
         .gives(Trace.class)
@@ -86,16 +85,16 @@ public final class TraceCalls {
             "/api/v1/traces/{name}",
             Role.OPERATOR,
             "Remove a trace; stop it first if it is running")
-        .by(this::remove);
+        .does(this::remove);
   }
 
-  private Object list(Call call) {
+  private Items<Trace> list(Call call) {
     Items<Trace> all = whole.list(questions.chosen(call));
     Items<Trace> page = ListOrder.ascending(Trace::name).page(all.items().stream(), call);
     return new Items<>(page.items(), page.next(), all.missing());
   }
 
-  private Object start(Call call) throws IOException {
+  private Trace start(Call call) throws IOException {
     TraceRequest asked = call.body(TraceRequest.class);
     var check = new FieldCheck();
     String name = check.present("name", asked.name(), "x");
@@ -171,7 +170,7 @@ public final class TraceCalls {
     return ApiException.notFound("There is no trace '" + call.path("name") + "'");
   }
 
-  private @Nullable Object download(Call call) throws IOException {
+  private void download(Call call) throws IOException {
     String format = call.query("format") == null ? "json" : call.query("format");
     boolean text = "text".equals(format);
     new FieldCheck()
@@ -196,20 +195,18 @@ public final class TraceCalls {
     try (var out = new BufferedOutputStream(exchange.getResponseBody(), BUFFER_BYTES)) {
       whole.write(name, nodes, text ? TimelineEntry::line : Json.MAPPER::writeValueAsString, out);
     }
-    return null;
   }
 
-  private Object stop(Call call) {
+  private Trace stop(Call call) {
     whole.stop(call.path("name"));
     Trace ended = one(call);
     audit.note(call, null, ended);
     return ended;
   }
 
-  private @Nullable Object remove(Call call) {
+  private void remove(Call call) {
     Trace before = one(call);
     traces.remove(before.name());
     audit.note(call, before, null);
-    return null;
   }
 }

@@ -125,13 +125,13 @@ public final class UserCalls {
             "Change the password or groups of a user")
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(UserChange.class)
-        .by(this::changeUser);
+        .does(this::changeUser);
     operations
         .delete("/api/v1/users/{username}", Role.ADMINISTRATOR, "Remove a user")
-        .by(this::dropUser);
+        .does(this::dropUser);
   }
 
-  private Object users(Call call) {
+  private Items<User> users(Call call) {
     Set<String> inFile = users.namesInFile();
     var names = new TreeSet<String>(broker.store().users().names());
     names.addAll(inFile);
@@ -145,7 +145,7 @@ public final class UserCalls {
                 : user(name));
   }
 
-  private Object loginTime(Call call) {
+  private LoginTime loginTime(Call call) {
     BuiltInUsers.Workload work = users.workload();
     return new LoginTime(
         work.users(), work.slowUsers(), Math.ceilDiv(work.time().toMillis(), 1_000));
@@ -180,7 +180,7 @@ public final class UserCalls {
     return problem == null ? given.stream().distinct().toList() : List.of();
   }
 
-  private Object makeUser(Call call) {
+  private User makeUser(Call call) {
     UserChange given = call.body(UserChange.class);
     var check = new FieldCheck();
     String username = check.name("username", given.username());
@@ -199,7 +199,7 @@ public final class UserCalls {
     return made;
   }
 
-  private @Nullable Object changeUser(Call call) {
+  private void changeUser(Call call) {
     String username = call.path("username");
     UserChange given = call.body(UserChange.class);
     var check = new FieldCheck();
@@ -230,7 +230,6 @@ public final class UserCalls {
       throw noUser(username);
     }
     audit.note(call, before, user(username));
-    return null;
   }
 
   private TenantMembers.GroupChanges groupChanges(Call call) {
@@ -253,7 +252,7 @@ public final class UserCalls {
     return ApiException.notFound("There is no user '" + username + "'");
   }
 
-  private @Nullable Object dropUser(Call call) {
+  private void dropUser(Call call) {
     String username = call.path("username");
     notInFile(username);
     User before = user(username);
@@ -261,7 +260,6 @@ public final class UserCalls {
       throw noUser(username);
     }
     audit.note(call, before, null);
-    return null;
   }
 
   private static AuthenticationSource told(Authentication.SourceCounts source) {
@@ -293,7 +291,7 @@ public final class UserCalls {
     }
   }
 
-  private Object importUsers(Call call) {
+  private UsersImported importUsers(Call call) {
     UserFile.Format format = format(call.query("format"));
     boolean replace = call.flag("replace");
     boolean dryRun = call.flag("dryRun");
@@ -310,7 +308,7 @@ public final class UserCalls {
   }
 
   /// The file decides as long as it is configured, so its passwords replace those in the store.
-  private Object copyToStore(Call call) {
+  private UsersImported copyToStore(Call call) {
     List<UserFile.Line> lines = new ArrayList<>();
     users
         .hashesInFile()
@@ -326,7 +324,7 @@ public final class UserCalls {
     return audited(call, take(call, lines, Set.of(), true, false, false), false);
   }
 
-  private Object generate(Call call) {
+  private GeneratedUsers generate(Call call) {
     UsersToGenerate given = call.body(UsersToGenerate.class);
     List<String> names = Objects.requireNonNullElse(given.usernames(), List.of());
     var check = new FieldCheck();

@@ -54,7 +54,7 @@ public final class RebalanceFeature implements Feature {
         .gives(Rebalance.class)
         .of(leader)
         .by(unused -> status());
-    operations.delete(PATH, Role.ADMINISTRATOR, "Stop moving clients").of(leader).by(this::stop);
+    operations.delete(PATH, Role.ADMINISTRATOR, "Stop moving clients").of(leader).does(this::stop);
   }
 
   private synchronized Rebalance begin(Call call) throws IOException {
@@ -78,12 +78,11 @@ public final class RebalanceFeature implements Feature {
     return status();
   }
 
-  private synchronized @Nullable Object stop(Call call) {
+  private synchronized void stop(Call call) {
     if (last != null) {
       last.stop("an operator has stopped it");
     }
     context.api().audit().note(call, null, null);
-    return null;
   }
 
   private synchronized Rebalance status() {

@@ -15,6 +15,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.relais.broker.MessageCopier;
 import io.relais.node.FeatureFactory;
+import io.relais.rest.Call;
 import io.relais.spi.Plugin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -155,6 +156,19 @@ class ConventionsTest {
     }
 
     assertThat(variable).isEmpty();
+  }
+
+  @Test
+  void rest_handlers_declare_their_result_types() {
+    assertThat(Product.CLASSES.stream().flatMap(type -> type.getMethods().stream()))
+        .filteredOn(method -> method.getRawReturnType().isEquivalentTo(Object.class))
+        .filteredOn(method -> method.getReturnType() instanceof JavaClass) // not a type variable
+        .filteredOn(method -> !method.getModifiers().contains(JavaModifier.ABSTRACT))
+        .filteredOn(
+            method -> method.getRawParameterTypes().contains(Product.CLASSES.get(Call.class)))
+        .extracting(method -> method.getOwner().getSimpleName() + "." + method.getName())
+        .as("methods that take a Call and return Object; CallForwarder relays any handler's result")
+        .containsOnly("CallForwarder.handle", "CallForwarder.route", "CallForwarder.handleOn");
   }
 
   @Test
