@@ -112,7 +112,7 @@ public final class ConfigurationCalls {
             "List every key with its value, where the value comes from, and when changes apply")
         .givesPageOf(ConfigurationKey.class)
         .of(NodeScope.CHOSEN)
-        .by(this::keys);
+        .handler(this::keys);
     operations
         .get(
             "/api/v1/configuration/warnings",
@@ -120,7 +120,7 @@ public final class ConfigurationCalls {
             "List what looks wrong about the configuration")
         .gives(ConfigurationWarnings.class)
         .of(NodeScope.CHOSEN)
-        .by(unused -> new ConfigurationWarnings(review.currentWarnings()));
+        .handler(unused -> new ConfigurationWarnings(review.currentWarnings()));
     operations
         .patch(
             "/api/v1/configuration",
@@ -130,7 +130,7 @@ public final class ConfigurationCalls {
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(ConfigurationPatch.class)
         .gives(ConfigurationResult.class)
-        .by(this::change);
+        .handler(this::change);
     operations
         .post(
             "/api/v1/configuration/reload",
@@ -141,21 +141,21 @@ public final class ConfigurationCalls {
         .gives(ConfigurationResult.class)
         .of(NodeScope.merged(ConfigurationResult.class, ConfigurationCalls::merged))
         .changes(Operation.Change.NONE)
-        .by(this::reload);
+        .handler(this::reload);
     operations
         .get(
             "/api/v1/configuration/revisions",
             Role.OPERATOR,
             "List past changes through the API, newest first")
         .givesPageOf(ConfigurationRevision.class)
-        .by(call -> Pages.of(revisions.newestFirst(), call, id -> inList(revisions.get(id))));
+        .handler(call -> Pages.of(revisions.newestFirst(), call, id -> inList(revisions.get(id))));
     operations
         .get(
             "/api/v1/configuration/revisions/{number}",
             Role.OPERATOR,
             "Show a change, and all values that were set after it")
         .gives(ConfigurationRevision.class)
-        .by(call -> shown(revision(number(call))));
+        .handler(call -> shown(revision(number(call))));
     operations
         .post(
             "/api/v1/configuration/revisions/{number}/revert",
@@ -164,7 +164,7 @@ public final class ConfigurationCalls {
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
-        .by(this::revert);
+        .handler(this::revert);
   }
 
   private Items<ConfigurationKey> keys(Call call) {

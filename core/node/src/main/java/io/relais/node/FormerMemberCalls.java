@@ -21,16 +21,16 @@ record FormerMemberCalls(TenantMembers members, RunningConfiguration running, Au
             Role.OPERATOR,
             "List the users, groups and listeners that are refused because they have lost their tenant")
         .givesPageOf(FormerMember.class)
-        .by(this::list);
+        .handler(this::list);
     operations
         .post(
             "/api/v1/tenants/{name}/release",
             Role.ADMINISTRATOR,
             "Let the former members of a tenant connect without a tenant, and so see all tenants")
         .query("member", String.class, "Only the user, group or listener with this name")
-        .unbounded()
+        .requiresUnscopedKey()
         .givesArrayOf(FormerMember.class)
-        .by(this::release);
+        .handler(this::release);
   }
 
   private Items<FormerMember> list(Call call) {

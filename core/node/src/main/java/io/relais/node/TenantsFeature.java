@@ -63,7 +63,7 @@ final class TenantsFeature implements Feature {
             operations
                 .get("/api/v1/tenants", Role.VIEWER, "List the tenants, with what they use")
                 .givesPageOf(TenantStatus.class)
-                .by(this::list));
+                .handler(this::list));
     context.routes(new FormerMemberCalls(members, context.running(), context.api().audit())::addTo);
     context.alarms(
         TenantAlarms.KINDS, new TenantAlarms(access, rules, context.running())::troubles);

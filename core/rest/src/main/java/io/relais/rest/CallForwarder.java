@@ -119,7 +119,7 @@ public final class CallForwarder {
   private NodeAnswers<JsonNode> askOthers(Operation operation, Call call) {
     Duration timeout = operation.method().equals("GET") ? NodeRpc.BRIEFLY : NodeRpc.PATIENTLY;
     NodeAnswers<JsonNode> others = calls.askOthers(passed(operation, call), timeout);
-    if (!operation.looks() && !others.refused().isEmpty()) {
+    if (!operation.readOnly() && !others.refused().isEmpty()) {
       String node = others.refused().firstKey();
       throw others
           .refused()

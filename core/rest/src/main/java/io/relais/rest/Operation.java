@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// A call of the API, with its description for the OpenAPI document.
 ///
 /// @param role the role that the caller needs; null: none
-/// @param looks whether it changes nothing
-/// @param unbounded whether keys with scopes may not use it
+/// @param readOnly whether it changes nothing
+/// @param requiresUnscopedKey whether keys with scopes may not use it
 /// @param acceptsBasic whether an API key may be the password of Basic authentication
 /// @param body the type of the request body; null: there is none
 /// @param result the type of the answer
@@ -21,8 +21,8 @@ public record Operation(
     PathTemplate path,
     String summary,
     @Nullable Role role,
-    boolean looks,
-    boolean unbounded,
+    boolean readOnly,
+    boolean requiresUnscopedKey,
     boolean acceptsBasic,
     List<Query> queries,
     @Nullable Body body,
@@ -99,7 +99,7 @@ public record Operation(
   ///
   /// @return null if no scope is enough
   public @Nullable String scope() {
-    return unbounded ? null : path.segments().get(AREA) + (looks ? ":read" : ":write");
+    return requiresUnscopedKey ? null : path.segments().get(AREA) + (readOnly ? ":read" : ":write");
   }
 
   Operation withHandler(Handler replacement) {
@@ -108,8 +108,8 @@ public record Operation(
         path,
         summary,
         role,
-        looks,
-        unbounded,
+        readOnly,
+        requiresUnscopedKey,
         acceptsBasic,
         queries,
         body,

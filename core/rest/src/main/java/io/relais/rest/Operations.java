@@ -33,8 +33,8 @@ public final class Operations {
     private final @Nullable Role role;
     private final List<Query> queries = new ArrayList<>();
     private @Nullable Body body;
-    private boolean looks;
-    private boolean unbounded;
+    private boolean readOnly;
+    private boolean requiresUnscopedKey;
     private boolean acceptsBasic;
     private Result result = new Result.Nothing();
     private @Nullable NodeScope place;
@@ -51,7 +51,7 @@ public final class Operations {
             case "PUT", "DELETE" -> 204;
             default -> 200;
           };
-      this.looks = method.equals("GET");
+      this.readOnly = method.equals("GET");
     }
 
     public Draft query(String name, Class<?> type, String description) {
@@ -84,14 +84,14 @@ public final class Operations {
     }
 
     /// Changes nothing, although it is a POST.
-    public Draft looks() {
-      looks = true;
+    public Draft readOnly() {
+      readOnly = true;
       return this;
     }
 
     /// Not for keys with scopes, because the caller could give itself more permissions.
-    public Draft unbounded() {
-      unbounded = true;
+    public Draft requiresUnscopedKey() {
+      requiresUnscopedKey = true;
       return this;
     }
 
@@ -158,28 +158,28 @@ public final class Operations {
 
     /// For a call that has no answer, or writes it itself.
     public void does(Operation.Action action) {
-      by(
+      handler(
           call -> {
             action.run(call);
             return null;
           });
     }
 
-    public void by(Handler handler) {
+    public void handler(Handler handler) {
       all.add(
           new Operation(
               method,
               PathTemplate.of(path),
               summary,
               role,
-              looks,
-              unbounded,
+              readOnly,
+              requiresUnscopedKey,
               acceptsBasic,
               List.copyOf(queries),
               body,
               result,
               place,
-              looks ? Operation.Change.NONE : change,
+              readOnly ? Operation.Change.NONE : change,
               status,
               handler));
     }

@@ -63,26 +63,26 @@ public final class AccessCalls {
     operations
         .get("/api/v1/accounts", Role.ADMINISTRATOR, "List the accounts of the dashboard and API")
         .givesPageOf(Account.class)
-        .by(this::accounts);
+        .handler(this::accounts);
     operations
         .post("/api/v1/accounts", Role.ADMINISTRATOR, "Create an account")
         .takes(Account.class)
         .gives(Account.class)
         .creates()
-        .unbounded()
-        .by(this::makeAccount);
+        .requiresUnscopedKey()
+        .handler(this::makeAccount);
     operations
         .put(
             "/api/v1/accounts/{username}",
             Role.ADMINISTRATOR,
             "Change the role or password of an account")
         .takes(Account.class)
-        .unbounded()
+        .requiresUnscopedKey()
         .does(this::changeAccount);
     operations
         .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
         .query(REVOKE, boolean.class, REVOKE_IS)
-        .unbounded()
+        .requiresUnscopedKey()
         .does(this::dropAccount);
     operations
         .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
@@ -91,13 +91,13 @@ public final class AccessCalls {
             String.class,
             "Only keys that go back to key:ID or account:NAME, also through other keys")
         .givesPageOf(Key.class)
-        .by(this::keys);
+        .handler(this::keys);
     operations
         .post("/api/v1/keys", Role.ADMINISTRATOR, "Create an API key; only this answer contains it")
         .takes(Key.class)
         .gives(Key.class)
         .creates()
-        .by(this::makeKey);
+        .handler(this::makeKey);
     operations
         .delete("/api/v1/keys/{id}", Role.ADMINISTRATOR, "Remove an API key")
         .query(REVOKE, boolean.class, REVOKE_IS)
@@ -108,7 +108,7 @@ public final class AccessCalls {
             Role.OPERATOR,
             "List the rules that decide who may publish and subscribe to what")
         .givesArrayOf(Rule.class)
-        .by(call -> rules.inForce());
+        .handler(call -> rules.inForce());
     operations
         .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all rules")
         .takes(Rule[].class)
@@ -119,24 +119,24 @@ public final class AccessCalls {
             Role.ADMINISTRATOR,
             "Copy the rules of the configuration to the store")
         .givesArrayOf(Rule.class)
-        .by(this::copyRules);
+        .handler(this::copyRules);
     operations
         .post(
             "/api/v1/authorization/rules/try",
             Role.OPERATOR,
             "Test what other rules would change for current clients")
         .takes(Rule[].class)
-        .looks()
+        .readOnly()
         .gives(RulesTried.class)
         .of(NodeScope.merged(RulesTried.class, Sums::ofTrials))
-        .by(call -> tried(Arrays.asList(call.body(Rule[].class)), call.query("node") == null));
+        .handler(call -> tried(Arrays.asList(call.body(Rule[].class)), call.query("node") == null));
     operations
         .get(
             "/api/v1/audit",
             Role.ADMINISTRATOR,
             "List changes that were made through the API, newest first")
         .givesPageOf(AuditEntry.class)
-        .by(call -> Pages.of(audit.newestFirst(), call, audit::get));
+        .handler(call -> Pages.of(audit.newestFirst(), call, audit::get));
   }
 
   // ---- accounts

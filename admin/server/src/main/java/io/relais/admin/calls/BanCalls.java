@@ -32,13 +32,13 @@ public final class BanCalls {
     operations
         .get("/api/v1/bans", Role.OPERATOR, "List bans, oldest first")
         .givesPageOf(Ban.class)
-        .by(call -> Pages.of(bans.ids(), call, bans::get));
+        .handler(call -> Pages.of(bans.ids(), call, bans::get));
     operations
         .post("/api/v1/bans", Role.OPERATOR, "Ban clients and disconnect them")
         .takes(Ban.class)
         .gives(Ban.class)
         .creates()
-        .by(this::make);
+        .handler(this::make);
     operations.delete("/api/v1/bans/{id}", Role.OPERATOR, "Remove a ban").does(this::drop);
   }
 

@@ -81,12 +81,12 @@ public final class ClientCalls {
         .of(
             new NodeScope.Everywhere<Items<Client>>(
                 NodeScope.itemsOf(Client.class), ClientCalls::merge))
-        .by(this::clients);
+        .handler(this::clients);
     operations
         .get("/api/v1/clients/{clientId}", Role.VIEWER, "Show a client")
         .gives(Client.class)
         .ofClient()
-        .by(this::client);
+        .handler(this::client);
     operations
         .delete("/api/v1/clients/{clientId}", Role.OPERATOR, "Disconnect a client")
         .query("session", boolean.class, "Also remove its session")
@@ -107,13 +107,13 @@ public final class ClientCalls {
             Role.OPERATOR,
             "List the queued messages of a session, in order")
         .givesPageOf(QueuedMessage.class)
-        .by(this::queue);
+        .handler(this::queue);
     operations
         .get("/api/v1/subscriptions", Role.VIEWER, "List subscriptions, by client and filter")
         .query("clientId", String.class, "Only subscriptions of this client")
         .givesPageOf(Subscription.class)
         .of(NodeScope.paged(Subscription.class, SUBSCRIPTIONS))
-        .by(this::subscriptions);
+        .handler(this::subscriptions);
   }
 
   private Items<Client> clients(Call call) {

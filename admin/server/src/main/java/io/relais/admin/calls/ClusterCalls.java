@@ -54,34 +54,34 @@ public final class ClusterCalls {
         .takes(NewNode.class)
         .gives(NewNode.class)
         .creates()
-        .unbounded()
-        .by(inCluster(this::add));
+        .requiresUnscopedKey()
+        .handler(inCluster(this::add));
     operations
         .delete("/api/v1/nodes/{id}", Role.ADMINISTRATOR, "Remove a node from the cluster")
-        .by(inClusterWithoutResult(this::remove));
+        .handler(inClusterWithoutResult(this::remove));
     operations
         .put(
             "/api/v1/nodes/{id}/drain",
             Role.ADMINISTRATOR,
             "Send the clients of a node to the other nodes")
-        .by(inClusterWithoutResult(this::drain));
+        .handler(inClusterWithoutResult(this::drain));
     operations
         .delete(
             "/api/v1/nodes/{id}/drain",
             Role.ADMINISTRATOR,
             "Let a drained node accept clients again")
-        .by(inClusterWithoutResult(this::resume));
+        .handler(inClusterWithoutResult(this::resume));
     operations
         .post("/api/v1/cluster/transfer", Role.ADMINISTRATOR, "Make another node the leader")
         .takes(Leader.class)
         .gives(Leader.class)
-        .by(inCluster(this::transfer));
+        .handler(inCluster(this::transfer));
     operations
         .put(
             "/api/v1/cluster/finalize",
             Role.ADMINISTRATOR,
             "Finish an upgrade: switch on the newest cluster format, which earlier versions cannot read")
-        .by(inClusterWithoutResult(this::finalizeUpgrade));
+        .handler(inClusterWithoutResult(this::finalizeUpgrade));
   }
 
   private Operation.Handler inClusterWithoutResult(Action action) {

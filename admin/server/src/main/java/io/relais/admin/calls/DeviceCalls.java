@@ -71,11 +71,11 @@ public final class DeviceCalls {
         .query(
             "only", String.class, "connected, offline, refused (a login or a message) or duplicate")
         .givesPageOf(Device.class)
-        .by(this::list);
+        .handler(this::list);
     operations
         .get("/api/v1/devices/{clientId}", Role.VIEWER, "Show a device, with its last values")
         .gives(Device.class)
-        .by(this::one);
+        .handler(this::one);
     operations
         .delete(
             "/api/v1/devices/{clientId}",

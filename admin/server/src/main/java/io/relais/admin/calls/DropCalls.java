@@ -44,12 +44,12 @@ public final class DropCalls {
         .query("topic", String.class, "Only messages on topics that match this filter")
         .givesPageOf(Drop.class)
         .of(NodeScope.paged(Drop.class, NEWEST_FIRST))
-        .by(this::drops);
+        .handler(this::drops);
     operations
         .get("/api/v1/drops/reasons", Role.VIEWER, "Count dropped messages by reason")
         .givesPageOf(DropReason.class)
         .of(NodeScope.summed(DropReason.class, DropReason::reason, Sums::of))
-        .by(call -> new Items<>(reasons(), null));
+        .handler(call -> new Items<>(reasons(), null));
   }
 
   private Items<Drop> drops(Call call) {

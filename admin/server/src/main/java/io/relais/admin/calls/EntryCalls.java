@@ -46,20 +46,20 @@ public final class EntryCalls {
             "/api/v1/configuration/sections/{section}",
             Role.ADMINISTRATOR,
             "Show the keys and the changeable entries of " + String.join(", ", SECTIONS))
-        .unbounded()
+        .requiresUnscopedKey()
         .gives(ConfigurationSection.class)
-        .by(this::show);
+        .handler(this::show);
     operations
         .post(
             "/api/v1/configuration/sections/{section}/test",
             Role.ADMINISTRATOR,
             "Try an entry from this node, without saving it")
         .query("dryRun", boolean.class, "Only check its keys")
-        .looks()
-        .unbounded()
+        .readOnly()
+        .requiresUnscopedKey()
         .takes(ConfigurationEntry.class)
         .gives(SinkCheck.class)
-        .by(this::testDraft);
+        .handler(this::testDraft);
   }
 
   private ConfigurationSection show(Call call) {

@@ -32,10 +32,10 @@ public final class ExplainCalls {
             Role.OPERATOR,
             "Explain who would receive a message, and who would not")
         .takes(ExplainPublish.class)
-        .looks()
+        .readOnly()
         .gives(Explanation.class)
         .of(new NodeScope.OfClient(call -> call.body(ExplainPublish.class).clientId()))
-        .by(
+        .handler(
             call ->
                 explainer.publish(
                     call.body(ExplainPublish.class), audience::of, this::furtherSteps));
@@ -43,10 +43,10 @@ public final class ExplainCalls {
         .post(
             "/api/v1/explain/subscribe", Role.OPERATOR, "Explain whether a client could subscribe")
         .takes(ExplainSubscribe.class)
-        .looks()
+        .readOnly()
         .gives(Explanation.class)
         .of(new NodeScope.OfClient(call -> call.body(ExplainSubscribe.class).clientId()))
-        .by(
+        .handler(
             call ->
                 explainer.subscribe(
                     call.body(ExplainSubscribe.class),
@@ -54,10 +54,10 @@ public final class ExplainCalls {
     operations
         .post("/api/v1/explain/connect", Role.OPERATOR, "Explain whether a client could connect")
         .takes(ExplainConnect.class)
-        .looks()
+        .readOnly()
         .gives(Explanation.class)
         .of(NodeScope.CHOSEN)
-        .by(call -> explainer.connect(call.body(ExplainConnect.class)));
+        .handler(call -> explainer.connect(call.body(ExplainConnect.class)));
   }
 
   private List<Explanation.Step> furtherSteps(String topic) {

@@ -65,7 +65,7 @@ public final class InsightCalls {
         .query("by", String.class, "Sort by latency (default) or by growth of the queue")
         .givesPageOf(SlowSubscriber.class)
         .of(NodeScope.listed(SlowSubscriber.class, this::slowest))
-        .by(this::slow);
+        .handler(this::slow);
     operations
         .delete("/api/v1/slow-subscribers", Role.OPERATOR, "Clear the list of slow subscribers")
         .does(this::forgetSlow);
@@ -75,7 +75,7 @@ public final class InsightCalls {
         .of(
             NodeScope.paged(
                 TopicMetrics.class, ListOrder.ascending(TopicMetrics::filter, Sums::of)))
-        .by(call -> Pages.of(topics.filters(), call, topics::get));
+        .handler(call -> Pages.of(topics.filters(), call, topics::get));
     operations
         .post(
             "/api/v1/topic-metrics",
@@ -84,7 +84,7 @@ public final class InsightCalls {
         .takes(TopicMetricsRequest.class)
         .gives(TopicMetrics.class)
         .creates()
-        .by(this::count);
+        .handler(this::count);
     operations
         .delete("/api/v1/topic-metrics/{filter}", Role.OPERATOR, "Stop counting a topic filter")
         .does(this::countNoMore);
@@ -95,14 +95,14 @@ public final class InsightCalls {
         .query("topic", String.class, "Only filters that match this topic")
         .givesPageOf(Topic.class)
         .of(NodeScope.paged(Topic.class, ListOrder.ascending(Topic::filter, Sums::of)))
-        .by(this::filters);
+        .handler(this::filters);
     operations
         .get(
             "/api/v1/delayed",
             Role.OPERATOR,
             "List delayed messages, in the order of their arrival")
         .givesPageOf(DelayedMessage.class)
-        .by(this::delayed);
+        .handler(this::delayed);
     operations
         .delete("/api/v1/delayed/{id}", Role.OPERATOR, "Remove a delayed message")
         .does(this::dropDelayed);
@@ -113,7 +113,7 @@ public final class InsightCalls {
             "List messages that a client has received but not acknowledged, oldest first")
         .givesPageOf(InFlightMessage.class)
         .ofClient()
-        .by(this::inFlight);
+        .handler(this::inFlight);
     operations
         .get("/api/v1/sessions", Role.VIEWER, "List stored sessions, by client")
         .query(
@@ -123,7 +123,7 @@ public final class InsightCalls {
         .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
         .givesPageOf(KeptSession.class)
         .of(NodeScope.CHOSEN)
-        .by(this::sessions);
+        .handler(this::sessions);
   }
 
   // ---- slow subscribers

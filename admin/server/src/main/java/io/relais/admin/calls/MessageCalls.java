@@ -80,7 +80,7 @@ public final class MessageCalls {
         .takes(PublishRequest.class)
         .gives(PublishResult.class)
         .changes(Operation.Change.NONE)
-        .by(this::publish);
+        .handler(this::publish);
     operations
         .get("/api/v1/subscribe", Role.OPERATOR, "Receive messages as server-sent events")
         .query("filter", String.class, "Topic filter; required")
@@ -93,7 +93,7 @@ public final class MessageCalls {
         .get("/api/v1/retained", Role.VIEWER, "List retained messages, by topic")
         .query("filter", String.class, "Topic filter; default #")
         .givesPageOf(Retained.class)
-        .by(this::retained);
+        .handler(this::retained);
     operations
         .delete(
             "/api/v1/retained",

@@ -48,7 +48,7 @@ public final class MetricsCalls {
         .get("/api/v1/metrics", Role.VIEWER, "Show the current metrics")
         .gives(Overview.class)
         .byNode()
-        .by(call -> current(pulse.latest(), questions.chosen(call)));
+        .handler(call -> current(pulse.latest(), questions.chosen(call)));
     operations
         .get("/api/v1/metrics/history", Role.VIEWER, "Show past metrics, up to a day back")
         .query(
@@ -60,7 +60,7 @@ public final class MetricsCalls {
         .query("to", String.class, "End: a time, or how long ago; default now")
         .gives(History.class)
         .of(NodeScope.merged(History.class, Sums::ofHistories))
-        .by(this::history);
+        .handler(this::history);
     operations
         .get(
             "/api/v1/metrics/live",

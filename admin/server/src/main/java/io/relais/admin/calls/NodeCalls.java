@@ -24,11 +24,11 @@ public final class NodeCalls {
     operations
         .get("/api/v1/nodes", Role.VIEWER, "List the nodes of the cluster")
         .givesPageOf(Node.class)
-        .by(call -> new Items<>(members.all(), null));
+        .handler(call -> new Items<>(members.all(), null));
     operations
         .get("/api/v1/listeners", Role.VIEWER, "List the listeners, where clients connect")
         .givesPageOf(Listener.class)
         .of(NodeScope.listed(Listener.class))
-        .by(call -> new Items<>(listeners.get(), null));
+        .handler(call -> new Items<>(listeners.get(), null));
   }
 }

@@ -44,7 +44,7 @@ public final class PastMessageCalls {
             "Only messages with this outcome: delivered, queued, no-subscriber, denied or dropped")
         .givesPageOf(PastMessage.class)
         .of(NodeScope.paged(PastMessage.class, ListOrder.descending(PastMessage::id)))
-        .by(this::list);
+        .handler(this::list);
     operations
         .get(
             "/api/v1/explain/messages/{id}",
@@ -52,7 +52,7 @@ public final class PastMessageCalls {
             "Explain what happened to a message, and why")
         .gives(PastMessage.class)
         .of(new NodeScope.OfNode(this::nodeOf))
-        .by(this::one);
+        .handler(this::one);
   }
 
   private Items<PastMessage> list(Call call) {

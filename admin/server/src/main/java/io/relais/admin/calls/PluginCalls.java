@@ -32,7 +32,7 @@ public final class PluginCalls {
         .get("/api/v1/plugins", Role.VIEWER, "List plugins, with their keys and failures")
         .givesPageOf(Plugin.class)
         .of(NodeScope.listed(Plugin.class))
-        .by(call -> new Items<>(all(), null));
+        .handler(call -> new Items<>(all(), null));
   }
 
   private List<Plugin> all() {

@@ -35,7 +35,7 @@ public final class QueueCalls {
     operations
         .get("/api/v1/queues", Role.VIEWER, "List queues, with their messages and consumers")
         .givesPageOf(NamedQueue.class)
-        .by(this::queues);
+        .handler(this::queues);
     operations
         .delete(
             "/api/v1/queues/{name}",
@@ -47,7 +47,7 @@ public final class QueueCalls {
         .get("/api/v1/streams", Role.VIEWER, "List the streams that clients can replay")
         .givesPageOf(ReplayStream.class)
         .of(NodeScope.summed(ReplayStream.class, ReplayStream::name, QueueCalls::sum))
-        .by(
+        .handler(
             call ->
                 new Items<>(
                     BrokerAnswers.await(broker.streams().list()).stream()

@@ -23,7 +23,7 @@ public final class RewriteCalls {
     operations
         .get("/api/v1/rewrite", Role.OPERATOR, "List the rules that rewrite topics")
         .givesArrayOf(RewriteRule.class)
-        .by(call -> rewriting.inForce());
+        .handler(call -> rewriting.inForce());
     operations
         .put("/api/v1/rewrite", Role.ADMINISTRATOR, "Replace all rules that rewrite topics")
         .takes(RewriteRule[].class)

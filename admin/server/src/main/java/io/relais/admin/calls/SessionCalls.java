@@ -53,14 +53,14 @@ public final class SessionCalls {
         .takes(Credentials.class)
         .gives(Session.class)
         .changes(Operation.Change.SHARED_IF_POSSIBLE)
-        .by(this::signIn);
+        .handler(this::signIn);
     operations
         .open(
             "GET",
             "/api/v1/session/first",
             "Tell whether a new node accepts `admin` with the password `public`, and whether it has single sign-on")
         .gives(FirstPassword.class)
-        .by(
+        .handler(
             call ->
                 new FirstPassword(
                     isKnownPassword(call),
@@ -70,7 +70,7 @@ public final class SessionCalls {
     operations
         .get("/api/v1/session", Role.VIEWER, "Show your account, and when your session expires")
         .gives(SignedIn.class)
-        .by(SessionCalls::whoAsks);
+        .handler(SessionCalls::whoAsks);
     operations
         .put("/api/v1/session/password", Role.VIEWER, "Change your password")
         .takes(PasswordChange.class)

@@ -37,7 +37,7 @@ public final class StoreCalls {
             "/api/v1/store/backup",
             Role.ADMINISTRATOR,
             "Download a backup that also has the key for secrets, under a passphrase")
-        .unbounded()
+        .requiresUnscopedKey()
         .query("withoutHistory", boolean.class, "Leave out the telemetry history")
         .takes(BackupRequest.class)
         .givesOther("application/zip")
@@ -49,7 +49,7 @@ public final class StoreCalls {
             Role.ADMINISTRATOR,
             "Show whether backups reveal the stored secrets, and which of them are missing")
         .gives(StoredSecrets.class)
-        .by(unused -> node.secrets().status());
+        .handler(unused -> node.secrets().status());
   }
 
   private static String passphrase(Call call) {

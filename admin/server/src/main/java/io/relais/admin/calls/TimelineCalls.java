@@ -52,7 +52,7 @@ public final class TimelineCalls {
             "Show what a client did recently, oldest first")
         .givesPageOf(TimelineEntry.class)
         .of(NodeScope.paged(TimelineEntry.class, OLDEST_FIRST))
-        .by(this::timeline);
+        .handler(this::timeline);
     operations
         .get(
             "/api/v1/clients/{clientId}/timeline/live",

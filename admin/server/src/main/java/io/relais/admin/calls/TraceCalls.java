@@ -52,7 +52,7 @@ public final class TraceCalls {
         .get("/api/v1/traces", Role.OPERATOR, "List traces, by name")
         .givesPageOf(Trace.class)
         .byNode()
-        .by(this::list);
+        .handler(this::list);
     operations
         .post(
             "/api/v1/traces",
@@ -61,12 +61,12 @@ public final class TraceCalls {
         .takes(TraceRequest.class)
         .gives(Trace.class)
         .creates()
-        .by(this::start);
+        .handler(this::start);
     operations
         .get("/api/v1/traces/{name}", Role.OPERATOR, "Show a trace")
         .gives(Trace.class)
         .byNode()
-        .by(this::one);
+        .handler(this::one);
     operations
         .get(
             "/api/v1/traces/{name}/download",
@@ -79,7 +79,7 @@ public final class TraceCalls {
     operations
         .post("/api/v1/traces/{name}/stop", Role.OPERATOR, "Stop a trace, and keep its recording")
         .gives(Trace.class)
-        .by(this::stop);
+        .handler(this::stop);
     operations
         .delete(
             "/api/v1/traces/{name}",

@@ -72,7 +72,7 @@ public final class UserCalls {
         .get("/api/v1/authentication", Role.OPERATOR, "List the sources that check credentials")
         .givesPageOf(AuthenticationSource.class)
         .of(NodeScope.summed(AuthenticationSource.class, AuthenticationSource::name, Sums::of))
-        .by(
+        .handler(
             call ->
                 new Items<>(
                     broker.access().authentication().stream().map(UserCalls::told).toList(), null));
@@ -80,26 +80,26 @@ public final class UserCalls {
         .get("/api/v1/users", Role.OPERATOR, "List MQTT users")
         .query("filter", String.class, "Only user names that contain this text, ignoring case")
         .givesPageOf(User.class)
-        .by(this::users);
+        .handler(this::users);
     operations
         .post("/api/v1/users", Role.ADMINISTRATOR, "Add a user")
         .takes(UserChange.class)
         .gives(User.class)
         .creates()
-        .by(this::makeUser);
+        .handler(this::makeUser);
     operations
         .get(
             "/api/v1/users/login-time",
             Role.OPERATOR,
             "Estimate how long this node needs to check all passwords once")
         .gives(LoginTime.class)
-        .by(this::loginTime);
+        .handler(this::loginTime);
     operations
         .post("/api/v1/users/generate", Role.ADMINISTRATOR, "Add users with generated passwords")
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(UsersToGenerate.class)
         .gives(GeneratedUsers.class)
-        .by(this::generate);
+        .handler(this::generate);
     operations
         .post("/api/v1/users/import", Role.ADMINISTRATOR, "Add users from a file")
         .query("format", String.class, "csv, json or mosquitto; required")
@@ -110,14 +110,14 @@ public final class UserCalls {
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takesText(ImportedUser[].class, "text/csv", "text/plain")
         .gives(UsersImported.class)
-        .by(this::importUsers);
+        .handler(this::importUsers);
     operations
         .post(
             "/api/v1/users/copy-to-store",
             Role.ADMINISTRATOR,
             "Copy the users of the password file to the store")
         .gives(UsersImported.class)
-        .by(this::copyToStore);
+        .handler(this::copyToStore);
     operations
         .put(
             "/api/v1/users/{username}",

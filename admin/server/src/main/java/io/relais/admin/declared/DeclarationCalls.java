@@ -52,9 +52,9 @@ public final class DeclarationCalls {
             PATH,
             Role.ADMINISTRATOR,
             "Export all that can be declared, with the hashes of passwords and keys")
-        .unbounded()
+        .requiresUnscopedKey()
         .gives(JsonNode.class)
-        .by(
+        .handler(
             call -> {
               audit.note(call, null, null);
               return declarations.export();
@@ -70,10 +70,10 @@ public final class DeclarationCalls {
             "fingerprint",
             String.class,
             "That of a dry run. If the difference is another now, nothing changes")
-        .unbounded()
+        .requiresUnscopedKey()
         .takesFile()
         .gives(Difference.class)
-        .by(this::applyAlone);
+        .handler(this::applyAlone);
   }
 
   private Difference applyAlone(Call call) throws IOException {

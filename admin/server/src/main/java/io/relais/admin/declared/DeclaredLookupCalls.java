@@ -34,10 +34,10 @@ public record DeclaredLookupCalls(DocumentStore store, ConfigurationCalls config
             "/api/v1/declared/lookup",
             Role.VIEWER,
             "Find out which of these names are declared in files; also needs the role and scope for listing their kind")
-        .looks()
+        .readOnly()
         .takes(DeclaredLookup.class)
         .givesArrayOf(String.class)
-        .by(call -> lookUp(call, operations));
+        .handler(call -> lookUp(call, operations));
   }
 
   private List<String> lookUp(Call call, Operations operations) {

@@ -32,7 +32,7 @@ public record FailureCalls(
             "List the last messages that a %s has given up".formatted(kind))
         .givesPageOf(UnreadMessage.class)
         .of(scope)
-        .by(call -> toApi(failures(call).last()));
+        .handler(call -> toApi(failures(call).last()));
   }
 
   /// The list, and the call that skips.
@@ -46,7 +46,7 @@ public record FailureCalls(
         .query("count", Integer.class, "How many such messages to drop. Default: 1")
         .gives(Skipping.class)
         .of(scope)
-        .by(call -> skip(call, audit));
+        .handler(call -> skip(call, audit));
   }
 
   private Failures failures(Call call) {

@@ -119,7 +119,7 @@ public final class AcmeFeature implements Feature, EntryTester {
         .get("/api/v1/acme", Role.VIEWER, "Show the certificate from an ACME authority")
         .gives(AcmeStatus.class)
         .of(NodeScope.CHOSEN)
-        .by(
+        .handler(
             unused ->
                 certificate == null
                     ? new AcmeStatus(List.of(), null, null, null)
@@ -128,7 +128,7 @@ public final class AcmeFeature implements Feature, EntryTester {
         .post("/api/v1/acme/renew", Role.ADMINISTRATOR, "Order a certificate with a new key now")
         .of(NodeScope.CHOSEN)
         .gives(AcmeStatus.class)
-        .by(this::renew);
+        .handler(this::renew);
   }
 
   private AcmeStatus renew(Call call) {

@@ -27,12 +27,12 @@ record AlarmCalls(
         .get("/api/v1/alarms", Role.VIEWER, "List active alarms, oldest first")
         .givesPageOf(Alarm.class)
         .byNode()
-        .by(this::active);
+        .handler(this::active);
     operations
         .get("/api/v1/alarms/history", Role.VIEWER, "List active and past alarms, newest first")
         .givesPageOf(Alarm.class)
         .byNode()
-        .by(this::history);
+        .handler(this::history);
     operations
         .put("/api/v1/alarms/{id}/acknowledge", Role.OPERATOR, "Say that somebody sees to an alarm")
         .does(this::acknowledge);

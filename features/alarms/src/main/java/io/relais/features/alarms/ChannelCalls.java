@@ -28,29 +28,29 @@ record ChannelCalls(
             "/api/v1/channels",
             Role.ADMINISTRATOR,
             "List the channels for alarms, without their secrets")
-        .unbounded()
+        .requiresUnscopedKey()
         .givesPageOf(Channel.class)
         .of(NodeScope.leader(store))
-        .by(this::list);
+        .handler(this::list);
     operations
         .put(CHANNEL, Role.ADMINISTRATOR, "Create or replace a channel")
-        .unbounded()
+        .requiresUnscopedKey()
         .takes(Channel.class)
         .does(this::put);
     operations
         .delete(CHANNEL, Role.ADMINISTRATOR, "Delete a channel that no alarm names")
-        .unbounded()
+        .requiresUnscopedKey()
         .does(this::delete);
     operations
         .post(
             CHANNEL + "/test",
             Role.ADMINISTRATOR,
             "Send a test message through a channel, without saving it")
-        .unbounded()
+        .requiresUnscopedKey()
         .takes(Channel.class)
         .gives(Channel.Trial.class)
         .changes(Operation.Change.NONE)
-        .by(this::test);
+        .handler(this::test);
   }
 
   private Items<Channel> list(Call call) {

@@ -41,7 +41,7 @@ record ConnectorCalls(
             "List the bridges to other MQTT brokers with their counters")
         .givesPageOf(ConnectorState.class)
         .of(NodeScope.leader(store))
-        .by(
+        .handler(
             unused ->
                 list(
                     Connector.Kind.BRIDGE, "bridges.", BrokerAnswers.await(connectors.sessions())));
@@ -52,16 +52,16 @@ record ConnectorCalls(
             "List the sources in Kafka, RabbitMQ and Redis with their counters")
         .givesPageOf(ConnectorState.class)
         .of(NodeScope.leader(store))
-        .by(unused -> list(Connector.Kind.SOURCE, "telemetry.sources.", Map.of()));
+        .handler(unused -> list(Connector.Kind.SOURCE, "telemetry.sources.", Map.of()));
     operations
         .post(
             "/api/v1/bridges/{name}/test",
             Role.OPERATOR,
             "Check the address and credentials of a bridge, unless it is connected")
-        .looks()
+        .readOnly()
         .gives(SinkCheck.class)
         .of(NodeScope.leader(store))
-        .by(this::testBridge);
+        .handler(this::testBridge);
     failures(Connector.Kind.SOURCE).addListTo(operations);
     failures(Connector.Kind.BRIDGE).addTo(operations, audit);
   }

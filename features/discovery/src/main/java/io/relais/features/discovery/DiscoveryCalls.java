@@ -72,11 +72,11 @@ final class DiscoveryCalls {
             String.class,
             "name, which is the default, or trouble: what needs a person comes first, then room by room")
         .givesPageOf(DiscoveredDevice.class)
-        .by(this::list);
+        .handler(this::list);
     operations
         .get(DEVICES + "/{device}", Role.VIEWER, "Show a discovered device")
         .gives(DiscoveredDevice.class)
-        .by(this::one);
+        .handler(this::one);
     operations
         .delete(
             DEVICES + "/{device}",
@@ -95,27 +95,27 @@ final class DiscoveryCalls {
             Role.OPERATOR,
             "List the tiles, data rules and alarms of a device; a key also needs the scopes boards:read and rules:read")
         .gives(DeviceBelongings.class)
-        .by(this::belongings);
+        .handler(this::belongings);
     operations
         .get(
             "/api/v1/discovery/leftovers",
             Role.OPERATOR,
             "List removed devices that still have tiles, data rules or alarms; a key also needs the scopes boards:read and rules:read")
         .givesPageOf(DeviceBelongings.class)
-        .by(this::leftovers);
+        .handler(this::leftovers);
     operations
         .post(
             DEVICES + "/{device}/history",
             Role.ADMINISTRATOR,
             "Add the data rules that keep the history of a device")
         .query("sink", String[].class, "Also send its values to this sink. Repeatable")
-        .unbounded()
+        .requiresUnscopedKey()
         .gives(DiscoveredDevice.class)
-        .by(this::keepHistory);
+        .handler(this::keepHistory);
     operations
         .get(PROBLEMS, Role.OPERATOR, "List invalid discovery messages")
         .gives(DiscoveryProblems.class)
-        .by(unused -> devices.problems());
+        .handler(unused -> devices.problems());
     operations
         .delete(PROBLEMS, Role.OPERATOR, "Delete an invalid discovery message")
         .query("topic", String.class, "Its topic")
@@ -131,7 +131,7 @@ final class DiscoveryCalls {
             "Rename or hide a discovered device, or put it into a room; its tiles follow")
         .takes(DeviceChange.class)
         .gives(DiscoveredDevice.class)
-        .by(this::change);
+        .handler(this::change);
     operations
         .post(
             DEVICES + "/{device}/commands",
@@ -139,21 +139,21 @@ final class DiscoveryCalls {
             "Switch, press, dim or move; a key also needs the scope publish:write")
         .takes(DeviceControl.Request.class)
         .givesArrayOf(DeviceControl.Sent.class)
-        .by(this::command);
+        .handler(this::command);
     operations
         .delete(DEVICES, Role.OPERATOR, "Delete the discovery messages of many devices")
         .query("strangers", String.class, STRANGERS + ". Required")
         .requires("strangers")
         .query("ghosts", boolean.class, "Only those that have long been silent")
         .gives(DiscoverySettings.Removed.class)
-        .by(this::removeMany);
+        .handler(this::removeMany);
     operations
         .get(
             "/api/v1/discovery/settings",
             Role.VIEWER,
             "Show which devices are ignored, and which get a history by themselves")
         .gives(DiscoverySettings.class)
-        .by(unused -> settings());
+        .handler(unused -> settings());
     operations
         .put(
             "/api/v1/discovery/ignored", Role.OPERATOR, "Set the patterns of the devices to ignore")
@@ -164,7 +164,7 @@ final class DiscoveryCalls {
             "/api/v1/discovery/history",
             Role.ADMINISTRATOR,
             "Record all devices below some topic filters, including future devices")
-        .unbounded()
+        .requiresUnscopedKey()
         .takes(DiscoverySettings.Recorded.class)
         .does(this::keepAll);
   }

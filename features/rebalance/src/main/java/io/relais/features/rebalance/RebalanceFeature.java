@@ -48,12 +48,12 @@ public final class RebalanceFeature implements Feature {
         .query("perSecond", int.class, "How many clients to move, 1 to 10000. Default: 100")
         .gives(Rebalance.class)
         .of(leader)
-        .by(this::begin);
+        .handler(this::begin);
     operations
         .get(PATH, Role.VIEWER, "Show how far the clients have been moved")
         .gives(Rebalance.class)
         .of(leader)
-        .by(unused -> status());
+        .handler(unused -> status());
     operations.delete(PATH, Role.ADMINISTRATOR, "Stop moving clients").of(leader).does(this::stop);
   }
 

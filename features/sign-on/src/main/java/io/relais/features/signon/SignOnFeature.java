@@ -95,7 +95,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
         .query("again", boolean.class, "Let the provider ask who you are, even if it knows")
         .gives(SingleSignOnStart.class)
         .changes(Operation.Change.NONE)
-        .by(call -> ask(call, with -> with.provider.start(call.flag("again"))));
+        .handler(call -> ask(call, with -> with.provider.start(call.flag("again"))));
     operations
         .open("POST", "/api/v1/session/sso", "Sign in with the code of the provider")
         .query(
@@ -105,7 +105,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
         .takes(SingleSignOnCode.class)
         .gives(Session.class)
         .changes(Operation.Change.SHARED)
-        .by(this::signInWithCode);
+        .handler(this::signInWithCode);
   }
 
   private Session signInWithCode(Call call) throws InterruptedException {

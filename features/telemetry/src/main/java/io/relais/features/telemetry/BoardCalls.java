@@ -82,43 +82,43 @@ final class BoardCalls {
     operations
         .get("/api/v1/boards", Role.VIEWER, "List boards")
         .givesPageOf(Board.class)
-        .by(call -> Pages.of(boards.ids(), call, this::find));
+        .handler(call -> Pages.of(boards.ids(), call, this::find));
     operations
         .get(BOARD, Role.VIEWER, "Show a board with its values")
         .query("curves", boolean.class, CURVES_IS)
         .gives(BoardValues.class)
-        .by(
+        .handler(
             call ->
                 reader.read(
                     get(call.path("name")), devices.apply(call.caller()), withCurves(call)));
     operations
         .put(BOARD, Role.OPERATOR, "Create or replace a board")
-        .unbounded()
+        .requiresUnscopedKey()
         .takes(Board.class)
         .does(this::put);
     operations
         .delete(BOARD, Role.OPERATOR, "Delete a board, and its link")
-        .unbounded()
+        .requiresUnscopedKey()
         .does(this::delete);
     operations
         .post(
             BOARD + "/link",
             Role.ADMINISTRATOR,
             "Make a read-only link to a board; an earlier one ends")
-        .unbounded()
+        .requiresUnscopedKey()
         .gives(Board.Link.class)
         .creates()
-        .by(this::share);
+        .handler(this::share);
     operations
         .delete(BOARD + "/link", Role.ADMINISTRATOR, "End the read-only link to a board")
-        .unbounded()
+        .requiresUnscopedKey()
         .does(this::unshare);
     operations
         .open(
             "GET", "/api/v1/wall", "Show the board whose link has the bearer token of this request")
         .query("curves", boolean.class, CURVES_IS)
         .gives(BoardValues.class)
-        .by(this::wall);
+        .handler(this::wall);
   }
 
   private static boolean withCurves(Call call) {

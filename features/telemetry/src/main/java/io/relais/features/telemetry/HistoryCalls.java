@@ -77,22 +77,22 @@ final class HistoryCalls {
             Role.VIEWER,
             "List the measurements in the history, with their tags and fields")
         .givesPageOf(io.relais.api.Measurement.class)
-        .by(this::measurements);
+        .handler(this::measurements);
     ofSeries(
             operations.get("/api/v1/history/series", Role.VIEWER, "List the series in the history"))
         .givesPageOf(io.relais.api.Series.class)
-        .by(call -> page(call, HistoryCalls::described));
+        .handler(call -> page(call, HistoryCalls::described));
     ofSeries(
             operations.get(
                 "/api/v1/history/latest", Role.VIEWER, "List the latest values of each series"))
         .givesPageOf(LatestValues.class)
-        .by(call -> page(call, HistoryCalls::latest));
+        .handler(call -> page(call, HistoryCalls::latest));
     ofRange(
             operations.get(
                 "/api/v1/history/query", Role.VIEWER, "Get the values of a field over time"))
         .requires("field")
         .gives(Curves.class)
-        .by(this::curves);
+        .handler(this::curves);
     ofRange(
             operations.get(
                 "/api/v1/history/export",
@@ -112,18 +112,18 @@ final class HistoryCalls {
             "/api/v1/history/sql",
             Role.OPERATOR,
             "Run one SELECT statement; each measurement is a table")
-        .looks()
-        .unbounded()
+        .readOnly()
+        .requiresUnscopedKey()
         .takes(SqlQuery.class)
         .gives(SqlResult.class)
-        .by(this::sql);
+        .handler(this::sql);
     operations
         .post(
             "/api/v1/history/sql/export",
             Role.OPERATOR,
             "Download the result of one SELECT statement")
-        .looks()
-        .unbounded()
+        .readOnly()
+        .requiresUnscopedKey()
         .query("format", String.class, FORMAT_IS)
         .query("raw", boolean.class, RAW_IS)
         .takes(SqlQuery.class)

@@ -61,7 +61,7 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
         .query("timeZone", String.class, "Like `Europe/Paris`: dates begin at its midnight")
         .query("dryRun", boolean.class, "Only show how much would be deleted")
         .gives(DeletedPoints.class)
-        .by(call -> run(() -> deleteRange(call)));
+        .handler(call -> run(() -> deleteRange(call)));
     operations
         .get(
             "/api/v1/history/pending-deletions",
@@ -69,7 +69,7 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
             "List the data that a shorter retention or a jump of the clock is about to delete")
         .givesPageOf(PendingDeletion.class)
         .of(NodeScope.listed(PendingDeletion.class))
-        .by(unused -> run(this::pending));
+        .handler(unused -> run(this::pending));
     operations
         .post("/api/v1/history/expire", Role.ADMINISTRATOR, "Let pending deletions happen now")
         .query("measurement", String.class, "Apply the shorter retention of this measurement")

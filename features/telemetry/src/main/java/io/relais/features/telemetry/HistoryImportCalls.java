@@ -64,10 +64,10 @@ final class HistoryImportCalls {
             String.class,
             "Of times without an offset; default: that of the rule, or UTC")
         .query("timeFormat", String.class, "Like `dd/MM/yyyy HH:mm`; default: the usual spellings")
-        .unbounded()
+        .requiresUnscopedKey()
         .takesFile()
         .gives(HistoryImport.class)
-        .by(this::run);
+        .handler(this::run);
   }
 
   private HistoryImport run(Call call) throws InterruptedException {

@@ -91,10 +91,10 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
             Role.OPERATOR,
             "Show what a data rule would store and publish for some messages")
         .query("name", String.class, "The name of the rule. It only matters for line protocol")
-        .looks()
+        .readOnly()
         .takes(RuleSamples.class)
         .givesArrayOf(RulePreview.class)
-        .by(this::preview);
+        .handler(this::preview);
     operations
         .post(
             "/api/v1/rules/proposal",
@@ -102,13 +102,13 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
             "Propose a data rule that stores some messages")
         .query("yes", String[].class, "The ID of a question whose answer is yes. Repeatable")
         .query("no", String[].class, "The same for no")
-        .looks()
+        .readOnly()
         .takes(ProposalRequest.class)
         .gives(ProposedRule.class)
-        .by(this::propose);
+        .handler(this::propose);
     operations
         .put("/api/v1/rules/{name}", Role.ADMINISTRATOR, "Create or replace a data rule")
-        .unbounded()
+        .requiresUnscopedKey()
         .takes(RuleDefinition.class)
         .does(this::put);
     operations
@@ -116,7 +116,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
             "/api/v1/rules/{name}",
             Role.ADMINISTRATOR,
             "Delete a data rule; its history stays until it expires")
-        .unbounded()
+        .requiresUnscopedKey()
         .does(call -> delete(call, call.path("name")));
   }
 

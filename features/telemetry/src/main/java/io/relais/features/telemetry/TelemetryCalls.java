@@ -47,7 +47,7 @@ record TelemetryCalls(
         .query("topic", String.class, "Only those that read this topic")
         .givesPageOf(TelemetryRule.class)
         .of(leader)
-        .by(this::rules);
+        .handler(this::rules);
     operations
         .get(
             "/api/v1/rules/{name}/failures",
@@ -55,7 +55,7 @@ record TelemetryCalls(
             "List the last five messages that a data rule could not read")
         .givesPageOf(UnreadMessage.class)
         .of(leader)
-        .by(this::failures);
+        .handler(this::failures);
     operations
         .get(
             "/api/v1/sinks",
@@ -63,16 +63,16 @@ record TelemetryCalls(
             "List the history and the other sinks with their counters")
         .givesPageOf(TelemetrySink.class)
         .of(NodeScope.listed(TelemetrySink.class, (all, unused) -> onceEach(all)))
-        .by(unused -> sinks());
+        .handler(unused -> sinks());
     operations
         .post(
             "/api/v1/sinks/{name}/test",
             Role.OPERATOR,
             "Check the address and credentials of a sink, without writing a point")
-        .looks()
+        .readOnly()
         .gives(SinkCheck.class)
         .of(leader)
-        .by(this::test);
+        .handler(this::test);
     new FailureCalls("sink", leader, telemetry::failures).addTo(operations, audit);
   }
 

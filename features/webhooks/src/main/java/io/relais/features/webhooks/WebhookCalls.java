@@ -23,16 +23,16 @@ record WebhookCalls(Webhooks webhooks, String node, AuditLog audit, Clock clock)
         .get("/api/v1/webhooks", Role.VIEWER, "List webhooks and whether they work")
         .givesPageOf(io.relais.api.Webhook.class)
         .of(NodeScope.listed(io.relais.api.Webhook.class))
-        .by(call -> new Items<>(webhooks.all().stream().map(this::told).toList(), null));
+        .handler(call -> new Items<>(webhooks.all().stream().map(this::told).toList(), null));
     operations
         .post(
             "/api/v1/webhooks/{name}/test",
             Role.OPERATOR,
             "Send an empty list of events to the service of a webhook")
-        .looks()
+        .readOnly()
         .gives(SinkCheck.class)
         .of(NodeScope.CHOSEN)
-        .by(this::test);
+        .handler(this::test);
     new FailureCalls(
             "webhook",
             NodeScope.CHOSEN,
