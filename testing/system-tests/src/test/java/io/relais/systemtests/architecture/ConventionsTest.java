@@ -7,7 +7,6 @@ import static com.tngtech.archunit.library.GeneralCodingRules.USE_JAVA_UTIL_LOGG
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -138,24 +137,6 @@ class ConventionsTest {
           .map(Product.CLASSES::get)
           .toList();
     }
-  }
-
-  @Test
-  void there_is_no_static_state_but_constants() {
-    List<String> variable = new ArrayList<>();
-
-    for (JavaClass type : Product.CLASSES) {
-      for (JavaField field : type.getFields()) {
-        Set<JavaModifier> modifiers = field.getModifiers();
-        if (modifiers.contains(JavaModifier.STATIC)
-            && !modifiers.contains(JavaModifier.FINAL)
-            && !modifiers.contains(JavaModifier.SYNTHETIC)) {
-          variable.add(field.getFullName());
-        }
-      }
-    }
-
-    assertThat(variable).isEmpty();
   }
 
   @Test

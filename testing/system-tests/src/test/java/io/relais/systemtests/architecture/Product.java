@@ -3,8 +3,10 @@ package io.relais.systemtests.architecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// What the program consists of: the classes of its modules, without those of tests, and the source
 /// tree that they came from.
@@ -25,6 +27,13 @@ final class Product {
   }
 
   private Product() {}
+
+  /// The listed exceptions to a rule, without the comments that explain them.
+  static List<String> exceptions(String file) throws IOException {
+    return Files.readAllLines(Path.of("src/test/resources", file)).stream()
+        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+        .toList();
+  }
 
   /// Not the tools for tests and measurements, nor the test classes that modules share.
   private static boolean isProgram(Location location) {
