@@ -9,6 +9,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import io.relais.formats.tls.ServerDefaults;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -166,18 +168,33 @@ class ModulesTest {
   }
 
   @Test
-  void the_broker_and_the_wiring_of_a_node_name_no_feature() {
-    noClasses()
-        .that()
-        .resideInAnyPackage(
-            "io.relais.broker..", "io.relais.node..", "io.relais.rest..", "io.relais.admin")
-        .and()
-        .doNotHaveSimpleName(
-            "SourceOpener") // the released keys of its HTTP headers are those of webhooks
-        .should()
-        .dependOnClassesThat()
-        .haveNameMatching(".*\\.(Acme|Oidc|Webhook|Telemetry|Sparkplug|Birth|Alarms)\\w*")
-        .check(Product.CLASSES);
+  void the_kernel_names_no_feature() throws IOException {
+    Pattern feature =
+        Pattern.compile(
+            "io\\.relais\\..*(Acme|Oidc|SignOn|Webhook|Telemetry|Sparkplug|Birth|\\.Alarms"
+                + "|HomeAssistant|Influx|Rebalanc).*");
+    var kernel =
+        resideInAnyPackage(
+                Stream.of(KERNEL).map(name -> "io.relais." + name + "..").toArray(String[]::new))
+            .and(not(resideInAPackage("io.relais.api.."))) // the published records of all endpoints
+            .or(resideInAPackage("io.relais.admin.."));
+    Set<String> found = new TreeSet<>();
+
+    for (JavaClass type : Product.CLASSES.that(kernel)) {
+      Stream.concat(
+              Stream.of(type),
+              type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass))
+          .map(named -> feature.matcher(named.getName()))
+          .filter(Matcher::matches)
+          .forEach(
+              match ->
+                  found.add(
+                      type.getName().replaceAll(".*\\.|\\$.*", "")
+                          + " "
+                          + match.group(1).replace(".", "")));
+    }
+
+    assertThat(found).containsExactlyInAnyOrderElementsOf(Product.exceptions("feature-names.txt"));
   }
 
   @Test
