@@ -9,15 +9,15 @@ import io.relais.broker.access.Interception;
 import io.relais.broker.access.NamedPolicy;
 import io.relais.broker.access.Policy;
 import io.relais.broker.access.Rules;
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.connection.Connection;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.rate.Flapping;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.rewrite.Rewrites;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.LiveRules;
 import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
@@ -46,22 +46,22 @@ public final class AccessControl {
   private final Authentication authentication;
   private final Flapping flapping;
   private final Rates rates;
-  private final Directory directory;
+  private final SessionRegistry directory;
   private final Store store;
   private final List<LoopParts> loops;
   private final Supplier<BrokerSettings> settings;
-  private final Desk desk;
+  private final AdminExecutor desk;
 
   AccessControl(
       LiveRules rules,
       Authentication authentication,
       Flapping flapping,
       Rates rates,
-      Directory directory,
+      SessionRegistry directory,
       Store store,
       List<LoopParts> loops,
       Supplier<BrokerSettings> settings,
-      Desk desk) {
+      AdminExecutor desk) {
     this.settings = settings;
     this.rules = rules;
     this.authentication = authentication;

@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Drops;
 import io.relais.broker.listener.ListenerCounters;
@@ -9,8 +9,8 @@ import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.rate.Flapping;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.SubscriptionTree;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.Services;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Command;
@@ -47,7 +47,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
 
   private final Supplier<Services> current;
   private final Store store;
-  private final Desk desk;
+  private final AdminExecutor desk;
   private final Clients clients;
   private final Devices devices;
   private final Subscriptions subscriptions;
@@ -74,10 +74,10 @@ public final class Administration implements FlatAdministration, AutoCloseable {
     store = services.store();
     Supplier<BrokerSettings> settings = () -> current.get().settings();
     SubscriptionTree tree = services.tree();
-    Directory directory = services.directory();
+    SessionRegistry directory = services.directory();
     List<Distributor> distributors = loops.stream().map(LoopParts::distributor).toList();
     Loop first = loops.getFirst().loop();
-    desk = new Desk(store, directory, loops);
+    desk = new AdminExecutor(store, directory, loops);
     clients = new Clients(store, directory, desk);
     devices = new Devices(desk);
     subscriptions = new Subscriptions(store, directory, tree, distributors, desk, clients);

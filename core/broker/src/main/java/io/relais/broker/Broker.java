@@ -38,11 +38,11 @@ import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Router;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.session.ConfiguredQueues;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.LiveRules;
 import io.relais.broker.session.LocalClients;
 import io.relais.broker.session.Services;
 import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
@@ -111,7 +111,7 @@ public final class Broker implements AutoCloseable {
     acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("relais-accept"), io);
     group =
         new MultiThreadIoEventLoopGroup(node.loops(), new DefaultThreadFactory("relais-loop"), io);
-    var directory = new Directory(store);
+    var directory = new SessionRegistry(store);
     var drops = new Drops();
     var rules = new LiveRules(policy);
     var tree = new SubscriptionTree(node.loops(), node.sharedPolicy());

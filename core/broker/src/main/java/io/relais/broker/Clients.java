@@ -1,11 +1,11 @@
 package io.relais.broker;
 
 import io.relais.broker.access.Client;
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.device.Traffic;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionConnection;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.view.ClientQuery;
 import io.relais.broker.view.ClientState;
 import io.relais.broker.view.InFlight;
@@ -38,10 +38,10 @@ public final class Clients {
   private static final long QUEUE_PAGE_BYTES_MAX = 4 << 20;
 
   private final Store store;
-  private final Directory directory;
-  private final Desk desk;
+  private final SessionRegistry directory;
+  private final AdminExecutor desk;
 
-  Clients(Store store, Directory directory, Desk desk) {
+  Clients(Store store, SessionRegistry directory, AdminExecutor desk) {
     this.store = store;
     this.directory = directory;
     this.desk = desk;

@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.device.DeviceFacts;
 import java.util.HashMap;
 import java.util.List;
@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// Owner: any thread.
 public final class Devices {
-  private final Desk desk;
+  private final AdminExecutor desk;
 
-  Devices(Desk desk) {
+  Devices(AdminExecutor desk) {
     this.desk = desk;
   }
 

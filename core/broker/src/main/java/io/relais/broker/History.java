@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Drop;
 import io.relais.broker.count.Drops;
@@ -25,9 +25,14 @@ public final class History {
   private final Watches watches;
   private final Drops drops;
   private final List<LoopParts> loops;
-  private final Desk desk;
+  private final AdminExecutor desk;
 
-  History(SubscriptionTree tree, Watches watches, Drops drops, List<LoopParts> loops, Desk desk) {
+  History(
+      SubscriptionTree tree,
+      Watches watches,
+      Drops drops,
+      List<LoopParts> loops,
+      AdminExecutor desk) {
     this.tree = tree;
     this.watches = watches;
     this.drops = drops;

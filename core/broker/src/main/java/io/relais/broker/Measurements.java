@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.TopicMeter;
@@ -34,7 +34,7 @@ public final class Measurements {
   private final SubscriptionTree tree;
   private final List<LoopParts> loops;
   private final IntSupplier connectionsMax;
-  private final Desk desk;
+  private final AdminExecutor desk;
   private final NodeCounters counters;
   private final ListenerCounters listenerCounters;
   private final RemoteNodes remote;
@@ -46,7 +46,7 @@ public final class Measurements {
       SubscriptionTree tree,
       List<LoopParts> loops,
       IntSupplier connectionsMax,
-      Desk desk,
+      AdminExecutor desk,
       NodeCounters counters,
       ListenerCounters listenerCounters,
       RemoteNodes remote) {

@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
@@ -40,7 +40,7 @@ public final class Messages {
   private final AppliedMessages applied;
   private final List<Distributor> distributors;
   private final Supplier<BrokerSettings> settings;
-  private final Desk desk;
+  private final AdminExecutor desk;
 
   Messages(
       Store store,
@@ -49,7 +49,7 @@ public final class Messages {
       AppliedMessages applied,
       List<Distributor> distributors,
       Supplier<BrokerSettings> settings,
-      Desk desk) {
+      AdminExecutor desk) {
     this.settings = settings;
     this.store = store;
     this.tree = tree;

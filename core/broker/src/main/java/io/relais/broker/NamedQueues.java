@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.RemoteMembers;
@@ -24,10 +24,14 @@ public final class NamedQueues {
   private final SubscriptionTree tree;
   private final ConfiguredQueues configuredQueues;
   private final Loop loop;
-  private final Desk desk;
+  private final AdminExecutor desk;
 
   NamedQueues(
-      Store store, SubscriptionTree tree, ConfiguredQueues configuredQueues, Loop loop, Desk desk) {
+      Store store,
+      SubscriptionTree tree,
+      ConfiguredQueues configuredQueues,
+      Loop loop,
+      AdminExecutor desk) {
     this.store = store;
     this.tree = tree;
     this.configuredQueues = configuredQueues;

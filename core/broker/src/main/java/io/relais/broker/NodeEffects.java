@@ -5,13 +5,13 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.Drops;
 import io.relais.broker.forwarding.AppliedMessages;
-import io.relais.broker.forwarding.Entrusted;
 import io.relais.broker.forwarding.RemoteNodes;
-import io.relais.broker.loop.Inflow;
+import io.relais.broker.forwarding.UnconfirmedMessages;
+import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.routing.SubscriptionTree;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.DropReason;
@@ -66,7 +66,7 @@ final class NodeEffects implements Effects {
     }
   }
 
-  private final Directory directory;
+  private final SessionRegistry directory;
   private final Dispatchers dispatchers;
   private final Drops drops;
   private final LongSupplier logTimeMillis;
@@ -76,7 +76,7 @@ final class NodeEffects implements Effects {
   private final RemoteNodes remote;
   private final Wakes[] wakes;
 
-  private final Inflow inflow = new Inflow();
+  private final LoopBackpressure inflow = new LoopBackpressure();
   private final AppliedMessages published;
   private String sender = ""; // of the current entry
 
@@ -91,7 +91,7 @@ final class NodeEffects implements Effects {
       List<LoopParts> loops,
       SubscriptionTree tree,
       RemoteNodes remote,
-      Directory directory,
+      SessionRegistry directory,
       Dispatchers dispatchers,
       DocumentChanges documents,
       Drops drops,
@@ -191,7 +191,7 @@ final class NodeEffects implements Effects {
   @Override
   public void entrusted(long position, Message message, List<Command.Served> served) {
     for (Command.Served one : served) {
-      remote.entrust(one.node(), new Entrusted.Entry(position, message, one.group()));
+      remote.entrust(one.node(), new UnconfirmedMessages.Entry(position, message, one.group()));
     }
   }
 

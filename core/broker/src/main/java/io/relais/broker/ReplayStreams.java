@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.loop.Loop;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.Store;
@@ -35,14 +35,14 @@ public final class ReplayStreams {
   public record Status(String name, StreamState state, int consumers) {}
 
   private final Store store;
-  private final Desk desk;
+  private final AdminExecutor desk;
   private final Loop loop;
   private List<Wanted> wanted = List.of();
   private long configuredBytes;
   private boolean hasBegun;
   private int unanswered;
 
-  ReplayStreams(Store store, Loop loop, Desk desk) {
+  ReplayStreams(Store store, Loop loop, AdminExecutor desk) {
     this.store = store;
     this.desk = desk;
     this.loop = loop;

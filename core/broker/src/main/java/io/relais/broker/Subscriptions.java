@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-import io.relais.broker.administration.Desk;
+import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.outbound.Outbound;
 import io.relais.broker.routing.Distributor;
@@ -8,8 +8,8 @@ import io.relais.broker.routing.Route;
 import io.relais.broker.routing.SharedGroup;
 import io.relais.broker.routing.SubscriptionList;
 import io.relais.broker.routing.SubscriptionTree;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.view.ClientSubscriptions;
 import io.relais.broker.view.FilterState;
 import io.relais.broker.view.Page;
@@ -54,18 +54,18 @@ public final class Subscriptions {
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
   private final Store store;
-  private final Directory directory;
+  private final SessionRegistry directory;
   private final SubscriptionTree tree;
   private final List<Distributor> distributors;
-  private final Desk desk;
+  private final AdminExecutor desk;
   private final Clients clients;
 
   Subscriptions(
       Store store,
-      Directory directory,
+      SessionRegistry directory,
       SubscriptionTree tree,
       List<Distributor> distributors,
-      Desk desk,
+      AdminExecutor desk,
       Clients clients) {
     this.store = store;
     this.directory = directory;

@@ -17,8 +17,8 @@ import io.relais.broker.inbound.Inbound;
 import io.relais.broker.inbound.PublishPaths;
 import io.relais.broker.inbound.PublishedTopics;
 import io.relais.broker.inbound.SingleNodePaths;
-import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.outbound.Outbound;
 import io.relais.broker.rate.FlappingLimits;
@@ -28,9 +28,9 @@ import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Router;
 import io.relais.broker.routing.Subscription;
 import io.relais.broker.routing.SubscriptionTree;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.LiveRules;
 import io.relais.broker.session.LocalClients;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
@@ -164,7 +164,7 @@ public final class OneLoop implements AutoCloseable {
             List.of(),
             memoryBytes,
             false);
-    var directory = new Directory(store);
+    var directory = new SessionRegistry(store);
     var router = new Router(tree, store.durable(), 1, List.of());
     loop =
         new Loop(
@@ -187,7 +187,7 @@ public final class OneLoop implements AutoCloseable {
             distributors,
             new LocalClients(loop, directory, store),
             new Rates(RateSettings.OFF, 1, 100, false));
-    applied = new AppliedMessages(parts.distributor(), new Inflow());
+    applied = new AppliedMessages(parts.distributor(), new LoopBackpressure());
     parts.distributor().start(distributors);
     dispatchers.start(remote);
   }
@@ -318,7 +318,7 @@ public final class OneLoop implements AutoCloseable {
 
   /// The duties of a node without clients.
   public LocalClients localClients(boolean isDrained) {
-    return new LocalClients(loop, new Directory(store), () -> isDrained);
+    return new LocalClients(loop, new SessionRegistry(store), () -> isDrained);
   }
 
   /// Ends a batch of the cluster's log, as the applier does.

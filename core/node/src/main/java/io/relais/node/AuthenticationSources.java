@@ -3,7 +3,7 @@ package io.relais.node;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.BuiltInUsers;
-import io.relais.broker.access.MadeUpSalts;
+import io.relais.broker.access.DecoySalts;
 import io.relais.broker.access.PasswordFile;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Rehashing;
@@ -104,7 +104,7 @@ final class AuthenticationSources implements AutoCloseable {
   private volatile Consumer<Collection<String>> removed = names -> {};
   private @Nullable BuiltInUsers users;
   private final Authentication authentication = new Authentication(List.of());
-  private @Nullable MadeUpSalts salts;
+  private @Nullable DecoySalts salts;
   private @Nullable Rehashing rehashing;
 
   /// @param first sources that are asked before the configured ones
@@ -126,7 +126,7 @@ final class AuthenticationSources implements AutoCloseable {
   }
 
   /// Accepts logins with SCRAM from now on. Called once.
-  void acceptScram(MadeUpSalts forUnknownUsers) {
+  void acceptScram(DecoySalts forUnknownUsers) {
     salts = forUnknownUsers;
     for (String listener : opened.wanted.listeners.keySet()) {
       for (AuthenticationSource source : authentication.sourcesOf(listener)) {

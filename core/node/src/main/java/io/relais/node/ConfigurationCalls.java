@@ -439,13 +439,13 @@ public final class ConfigurationCalls {
   }
 
   private interface Planning {
-    RunningConfiguration.Plan make() throws RunningConfiguration.Unfit;
+    RunningConfiguration.Plan make() throws RunningConfiguration.ConfigRejectedException;
   }
 
   private static RunningConfiguration.Plan fit(Planning planning) {
     try {
       return planning.make();
-    } catch (RunningConfiguration.Unfit e) {
+    } catch (RunningConfiguration.ConfigRejectedException e) {
       List<FieldError> errors = new ArrayList<>(e.errors());
       throw ApiException.invalid(errors);
     }

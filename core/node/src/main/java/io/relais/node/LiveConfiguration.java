@@ -281,7 +281,8 @@ final class LiveConfiguration implements RunningConfiguration {
   // ---- changes
 
   @Override
-  public synchronized Plan plan(long revision, Map<String, JsonNode> values) throws Unfit {
+  public synchronized Plan plan(long revision, Map<String, JsonNode> values)
+      throws ConfigRejectedException {
     Plan plan = plan(wanted, stored(schema, isShared(), revision, values), () -> {});
     Store store = broker.administration().store();
     if (store.isShared()) {
@@ -291,7 +292,8 @@ final class LiveConfiguration implements RunningConfiguration {
         if (!one.getValue().equals(before.get(one.getKey()))) {
           String key = schema.newKeyIn(one.getKey(), one.getValue(), store.format()).orElse(null);
           if (key != null) {
-            throw new Unfit(List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
+            throw new ConfigRejectedException(
+                List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
           }
         }
       }
@@ -334,13 +336,13 @@ final class LiveConfiguration implements RunningConfiguration {
   }
 
   @Override
-  public synchronized Plan reload() throws Unfit {
+  public synchronized Plan reload() throws ConfigRejectedException {
     Loaded fromFile;
     try {
       // At its next start, the node checks the file before it can read the API's values.
       fromFile = start.again(Stored.NONE);
     } catch (InvalidConfiguration e) {
-      throw new Unfit(e);
+      throw new ConfigRejectedException(e);
     }
     return plan(
         fromFile,
@@ -366,12 +368,13 @@ final class LiveConfiguration implements RunningConfiguration {
   }
 
   /// @param sources has the contents of the file
-  private Plan plan(Loaded sources, Stored next, Runnable afterChange) throws Unfit {
+  private Plan plan(Loaded sources, Stored next, Runnable afterChange)
+      throws ConfigRejectedException {
     Loaded loaded;
     try {
       loaded = sources.withStored(next);
     } catch (InvalidConfiguration e) {
-      throw new Unfit(e);
+      throw new ConfigRejectedException(e);
     }
     Loaded base = wanted;
     List<ConfigurationChange> changes = changes(base, loaded);

@@ -4,7 +4,7 @@ import io.relais.api.Listener;
 import io.relais.broker.Administration;
 import io.relais.broker.Broker;
 import io.relais.broker.access.BuiltInUsers;
-import io.relais.broker.access.MadeUpSalts;
+import io.relais.broker.access.DecoySalts;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Rehashing;
 import io.relais.broker.control.AccessRules;
@@ -178,7 +178,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
             name -> Declarations.isDeclared(DocumentStore.of(administration), "users", name));
     closedAfter.add(rehashing);
     sources.rehashBy(rehashing);
-    sources.acceptScram(new MadeUpSalts(store.documents(), administration::submit));
+    sources.acceptScram(new DecoySalts(store.documents(), administration::submit));
     sources.onRemoved(administration.access()::onUsersChanged);
     listeners = new Listeners(broker, clock, options.extensions().tls());
     tenantMembers =

@@ -79,7 +79,7 @@ public final class Reloads implements Feature {
       onApplied(warnings);
       LOG.info("Read the configuration again: {} keys changed", plan.changes().size());
       return;
-    } catch (RunningConfiguration.Unfit e) {
+    } catch (RunningConfiguration.ConfigRejectedException e) {
       errors = e.errors().stream().map(one -> one.field() + ": " + one.message()).toList();
     } catch (IOException | ApiException e) {
       errors = List.of(String.valueOf(e.getMessage()));

@@ -56,13 +56,13 @@ public interface RunningConfiguration {
   /// Checks values that the API wants to set, together with the file of the last start or reload.
   ///
   /// @param revision the number of the new revision
-  /// @throws Unfit with all errors
-  Plan plan(long revision, Map<String, JsonNode> values) throws Unfit;
+  /// @throws ConfigRejectedException with all errors
+  Plan plan(long revision, Map<String, JsonNode> values) throws ConfigRejectedException;
 
   /// Reads the file again, and checks it together with the values that the API has set.
   ///
-  /// @throws Unfit with all errors
-  Plan reload() throws Unfit;
+  /// @throws ConfigRejectedException with all errors
+  Plan reload() throws ConfigRejectedException;
 
   /// Applies the values that the API has set on another node. If they do not fit the configuration
   /// of this node, this logs a warning and changes nothing.
@@ -81,19 +81,19 @@ public interface RunningConfiguration {
   }
 
   /// A configuration has errors.
-  final class Unfit extends Exception {
+  final class ConfigRejectedException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final transient List<FieldError> errors;
 
     /// @param errors with keys that the API has set, or places in the file
-    public Unfit(List<FieldError> errors) {
+    public ConfigRejectedException(List<FieldError> errors) {
       super("The configuration cannot be used");
       this.errors = List.copyOf(errors);
     }
 
-    public Unfit(InvalidConfiguration invalid) {
-      this(invalid.problems().stream().map(Unfit::error).toList());
+    public ConfigRejectedException(InvalidConfiguration invalid) {
+      this(invalid.problems().stream().map(ConfigRejectedException::error).toList());
     }
 
     private static FieldError error(Problem problem) {

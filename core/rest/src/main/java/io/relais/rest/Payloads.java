@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Payloads {
   private Payloads() {}
 
-  public record Told(String payload, Encoding encoding) {}
+  public record EncodedPayload(String payload, Encoding encoding) {}
 
-  public static Told tell(byte[] payload) {
+  public static EncodedPayload tell(byte[] payload) {
     try {
       String text =
           StandardCharsets.UTF_8
@@ -29,9 +29,9 @@ public final class Payloads {
               .onUnmappableCharacter(CodingErrorAction.REPORT)
               .decode(ByteBuffer.wrap(payload))
               .toString();
-      return new Told(text, Encoding.TEXT);
+      return new EncodedPayload(text, Encoding.TEXT);
     } catch (CharacterCodingException e) {
-      return new Told(Base64.getEncoder().encodeToString(payload), Encoding.BASE64);
+      return new EncodedPayload(Base64.getEncoder().encodeToString(payload), Encoding.BASE64);
     }
   }
 

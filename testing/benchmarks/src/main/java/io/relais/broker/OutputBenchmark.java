@@ -11,7 +11,7 @@ import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Route;
 import io.relais.broker.routing.Router;
 import io.relais.broker.routing.SubscriptionTree;
-import io.relais.broker.session.Directory;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.cluster.Store;
@@ -84,7 +84,7 @@ public class OutputBenchmark {
           tree::meterDrop,
           () -> Tenancy.NONE);
   private final LoopParts parts =
-      LoopParts.of(loop, SETTINGS, router, new Directory(store), new AtomicInteger());
+      LoopParts.of(loop, SETTINGS, router, new SessionRegistry(store), new AtomicInteger());
   private final Outbox outbox = new Outbox(loop, parts.buffers(), parts.directMemory(), channel);
   private final Delivery delivery = parts.distributor().delivery();
   private final Route route = router.route(TOPIC, TOPIC.getBytes(StandardCharsets.UTF_8));

@@ -1,6 +1,6 @@
 package io.relais.cli;
 
-import io.relais.manager.Authority;
+import io.relais.manager.CertificateAuthority;
 import io.relais.manager.PrivateFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -97,8 +97,8 @@ final class CertsCommand implements Runnable {
       clients.forEach(client -> checkName("--client", client));
       nodes.forEach(node -> checkName("--cluster", node));
       hosts.forEach(this::checkHost);
-      if (days < 1 || days > Authority.CLUSTER_LIFETIME.toDays()) {
-        throw wrong("--days must be 1 to " + Authority.CLUSTER_LIFETIME.toDays());
+      if (days < 1 || days > CertificateAuthority.CLUSTER_LIFETIME.toDays()) {
+        throw wrong("--days must be 1 to " + CertificateAuthority.CLUSTER_LIFETIME.toDays());
       }
       if (Stream.of(force, renew, newAuthority, dropOldAuthority).filter(on -> on).count() > 1) {
         throw wrong("Use only one of --force, --renew, --new-authority and --drop-old-authority");
@@ -178,16 +178,16 @@ final class CertsCommand implements Runnable {
   }
 
   private Map<String, String> make() {
-    Authority authority = authority();
+    CertificateAuthority authority = authority();
     Set<String> names = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", "::1"));
     names.addAll(hosts);
     Map<String, String> files = new LinkedHashMap<>();
     files.put("ca.crt", authority.certificatePem());
-    Authority.Issued server = authority.issueServer(new ArrayList<>(names));
+    CertificateAuthority.Issued server = authority.issueServer(new ArrayList<>(names));
     files.put("server.crt", server.certificatePem());
     files.put("server.key", server.keyPem());
     for (String client : clients) {
-      Authority.Issued issued = authority.issueClient(client);
+      CertificateAuthority.Issued issued = authority.issueClient(client);
       files.put("client-" + client + ".crt", issued.certificatePem());
       files.put("client-" + client + ".key", issued.keyPem());
     }
@@ -224,8 +224,8 @@ final class CertsCommand implements Runnable {
     out.flush();
   }
 
-  private Authority authority() {
-    return Authority.create(
+  private CertificateAuthority authority() {
+    return CertificateAuthority.create(
         "Relais development authority", Duration.ofDays(days), rsa ? "RSA" : "EC");
   }
 }

@@ -3,7 +3,7 @@ package io.relais.cli;
 import io.relais.api.ApiFailure;
 import io.relais.cli.text.Printable;
 import io.relais.manager.GroupBusy;
-import io.relais.manager.WrongInput;
+import io.relais.manager.InvalidInputException;
 import io.relais.server.config.InvalidConfiguration;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,7 +31,7 @@ final class Failures implements IExecutionExceptionHandler {
                     .formatted(count, count == 1 ? "" : "s"));
             yield WRONG_CONFIGURATION;
           }
-          case WrongInput wrong -> {
+          case InvalidInputException wrong -> {
             err.println("relais: " + wrong.getMessage());
             yield WrongUsage.CODE;
           }

@@ -1,6 +1,6 @@
 package io.relais.cli;
 
-import io.relais.manager.Authority;
+import io.relais.manager.CertificateAuthority;
 import io.relais.manager.PrivateFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,16 +84,18 @@ final class NodeCertificates {
     out.println(dir.resolve(TRUSTED) + " now has only the new authority. Give it to all nodes.");
   }
 
-  private Authority newAuthority(String stillTrusted) throws IOException {
-    Authority.Issued made =
-        Authority.create("Relais cluster authority", Authority.CLUSTER_LIFETIME).kept();
+  private CertificateAuthority newAuthority(String stillTrusted) throws IOException {
+    CertificateAuthority.Issued made =
+        CertificateAuthority.create(
+                "Relais cluster authority", CertificateAuthority.CLUSTER_LIFETIME)
+            .kept();
     Files.createDirectories(dir);
     write(TRUSTED, made.certificatePem() + stillTrusted);
     write(KEY, made.keyPem());
     return kept();
   }
 
-  private Authority kept() throws IOException {
+  private CertificateAuthority kept() throws IOException {
     String trusted = read(TRUSTED);
     if (!Files.exists(dir.resolve(KEY))) {
       throw new CommandFailure(
@@ -102,7 +104,7 @@ final class NodeCertificates {
     }
     try {
       String first = trusted.substring(0, trusted.indexOf(END) + END.length());
-      return Authority.of(new Authority.Issued(first, read(KEY)));
+      return CertificateAuthority.of(new CertificateAuthority.Issued(first, read(KEY)));
     } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IOException(
           "%s and %s in %s are not those of `relais certs` (%s). Restore them, or use --new-authority"
@@ -111,10 +113,10 @@ final class NodeCertificates {
     }
   }
 
-  private void issue(Authority authority) throws IOException {
+  private void issue(CertificateAuthority authority) throws IOException {
     Instant end = Instant.now().plus(lifetime);
     for (String node : nodes) {
-      Authority.Issued issued = authority.issueNode(node, end);
+      CertificateAuthority.Issued issued = authority.issueNode(node, end);
       write(file(node, ".key"), issued.keyPem());
       write(file(node, ".crt"), issued.certificatePem());
     }

@@ -85,7 +85,7 @@ final class Cloud {
       GroupFiles files,
       Group group,
       String name,
-      Surroundings surroundings,
+      ManagerEnvironment surroundings,
       Supplier<@Nullable String> sudoPassword)
       throws IOException {
     JsonNode machine = known(files).path(name);
@@ -249,7 +249,7 @@ final class Cloud {
   /// Shows the plan.
   ///
   /// @param notes what else the user should know
-  /// @throws Declined unless the user agrees
+  /// @throws PlanDeclinedException unless the user agrees
   void approve(List<String> notes) throws IOException {
     if (plan.changes().isEmpty()) {
       return;
@@ -279,7 +279,7 @@ final class Cloud {
     lines.add("The whole plan is in " + terraform.output("plan"));
     lines.forEach(steps::log);
     if (!steps.dialog.approves(lines)) {
-      throw new Declined();
+      throw new PlanDeclinedException();
     }
   }
 
@@ -419,7 +419,7 @@ final class Cloud {
                   .toList());
       PrivateFile.replace(notes(files), machines.toPrettyString());
       return located;
-    } catch (WrongInput e) {
+    } catch (InvalidInputException e) {
       throw new IOException("The module's output 'instances' is wrong: " + e.getMessage(), e);
     }
   }

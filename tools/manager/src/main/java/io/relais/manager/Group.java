@@ -198,7 +198,7 @@ public record Group(
 
   static void require(boolean holds, String otherwise) {
     if (!holds) {
-      throw new WrongInput(otherwise);
+      throw new InvalidInputException(otherwise);
     }
   }
 

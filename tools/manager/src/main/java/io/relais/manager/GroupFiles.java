@@ -132,7 +132,7 @@ public record GroupFiles(Home home, String name) {
       boolean hasLine =
           e.getLocation() != null
               && !(e instanceof UnrecognizedPropertyException)
-              && !(e.getCause() instanceof WrongInput);
+              && !(e.getCause() instanceof InvalidInputException);
       throw new IOException(
           file
               + (hasLine ? ", line " + Math.max(1, e.getLocation().getLineNr()) : "")
@@ -163,7 +163,7 @@ public record GroupFiles(Home home, String name) {
         e.getPath().stream()
             .map(step -> Objects.requireNonNullElse(step.getPropertyName(), "" + step.getIndex()))
             .collect(Collectors.joining("."));
-    if (e.getCause() instanceof WrongInput wrong) {
+    if (e.getCause() instanceof InvalidInputException wrong) {
       return String.valueOf(wrong.getMessage());
     }
     return switch (e) {

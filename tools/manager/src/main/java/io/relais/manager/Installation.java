@@ -46,7 +46,7 @@ final class Installation implements AutoCloseable {
 
   private final String library;
   private final Secrets secrets;
-  private final Surroundings surroundings;
+  private final ManagerEnvironment surroundings;
   private final Consumer<String> log;
   private volatile Survey seen = Survey.parse("");
   private @Nullable ApiClient api;

@@ -44,10 +44,10 @@ public final class ManagedGroup implements AutoCloseable {
   private boolean isDraft; // the group exists only for a dry run
 
   public ManagedGroup(GroupFiles files, Dialog dialog, Options options) {
-    this(files, dialog, options, new Surroundings.Real());
+    this(files, dialog, options, new ManagerEnvironment.Real());
   }
 
-  ManagedGroup(GroupFiles files, Dialog dialog, Options options, Surroundings surroundings) {
+  ManagedGroup(GroupFiles files, Dialog dialog, Options options, ManagerEnvironment surroundings) {
     this.files = files;
     this.options = options;
     this.steps = new Steps(dialog, files.log(), options.isDry, surroundings);
@@ -194,7 +194,7 @@ public final class ManagedGroup implements AutoCloseable {
     }
     try {
       cloud.approve(notes);
-    } catch (Declined e) {
+    } catch (PlanDeclinedException e) {
       save(Objects.requireNonNullElse(beforeAdd, group()));
       throw e;
     }

@@ -71,7 +71,7 @@ public enum OtherBroker {
         .findFirst()
         .orElseThrow(
             () ->
-                new WrongInput(
+                new InvalidInputException(
                     "'"
                         + image
                         + "' is not an image of EMQX or Mosquitto, like emqx/emqx:5.0.9 or eclipse-mosquitto:2. For Relais in a container, use --software docker"));

@@ -114,7 +114,7 @@ final class Probes {
   }
 
   /// Whether a broker answers on this port of loopback.
-  static boolean speaksMqtt(Surroundings surroundings, int port) {
+  static boolean speaksMqtt(ManagerEnvironment surroundings, int port) {
     try {
       var _ = surroundings.connect("127.0.0.1", port, null);
       return true;

@@ -83,12 +83,12 @@ record Release(
           .putObject("tls")
           .put("certificate", folder + "/server.crt")
           .put("key", folder + "/server.key");
-      Authority.Issued own = secrets.serverCertificate(instance.address());
+      CertificateAuthority.Issued own = secrets.serverCertificate(instance.address());
       files.putAll(Map.of("server.crt", own.certificatePem(), "server.key", own.keyPem()));
     }
     if (clustered) {
       addCluster(yaml.withObjectProperty("cluster"), group, folder);
-      Authority.Issued own = secrets.certificate(instance.name());
+      CertificateAuthority.Issued own = secrets.certificate(instance.name());
       files.putAll(
           Map.of(
               "node.crt",

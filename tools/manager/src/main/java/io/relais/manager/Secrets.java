@@ -62,14 +62,17 @@ final class Secrets {
     write("api-key", key);
   }
 
-  private synchronized Authority.Issued authority() throws IOException {
-    Authority.Issued kept = issued(AUTHORITY);
+  private synchronized CertificateAuthority.Issued authority() throws IOException {
+    CertificateAuthority.Issued kept = issued(AUTHORITY);
     return kept == null ? newAuthority(AUTHORITY) : kept;
   }
 
-  private Authority.Issued newAuthority(String name) throws IOException {
+  private CertificateAuthority.Issued newAuthority(String name) throws IOException {
     return keep(
-        name, Authority.create("Relais group " + files.name(), Authority.CLUSTER_LIFETIME).kept());
+        name,
+        CertificateAuthority.create(
+                "Relais group " + files.name(), CertificateAuthority.CLUSTER_LIFETIME)
+            .kept());
   }
 
   /// The certificates that the nodes trust: that of the authority, and of the next or the last one
@@ -115,13 +118,13 @@ final class Secrets {
     delete(OLD);
   }
 
-  synchronized Authority.Issued certificate(String node) throws IOException {
+  synchronized CertificateAuthority.Issued certificate(String node) throws IOException {
     return issueOnce("node-" + node, authority(), by -> by.issueNode(node));
   }
 
   /// Devices have an authority of their own, so that the cluster can change its one without them.
-  synchronized Authority.Issued devicesAuthority() throws IOException {
-    Authority.Issued kept = issued(FOR_DEVICES);
+  synchronized CertificateAuthority.Issued devicesAuthority() throws IOException {
+    CertificateAuthority.Issued kept = issued(FOR_DEVICES);
     if (kept == null && read(FOR_DEVICES + ".key") != null) {
       throw new IOException(
           files.devicesAuthority()
@@ -131,20 +134,22 @@ final class Secrets {
   }
 
   /// What a node shows to devices.
-  synchronized Authority.Issued serverCertificate(String address) throws IOException {
-    Authority.Issued authority = devicesAuthority();
+  synchronized CertificateAuthority.Issued serverCertificate(String address) throws IOException {
+    CertificateAuthority.Issued authority = devicesAuthority();
     return issueOnce(
         "server-" + PackageCache.hash(address + authority.certificatePem()),
         authority,
         by -> by.issueServer(List.of(address)));
   }
 
-  private Authority.Issued issueOnce(
-      String name, Authority.Issued authority, Function<Authority, Authority.Issued> issue)
+  private CertificateAuthority.Issued issueOnce(
+      String name,
+      CertificateAuthority.Issued authority,
+      Function<CertificateAuthority, CertificateAuthority.Issued> issue)
       throws IOException {
-    Authority.Issued kept = issued(name);
+    CertificateAuthority.Issued kept = issued(name);
     try {
-      return kept == null ? keep(name, issue.apply(Authority.of(authority))) : kept;
+      return kept == null ? keep(name, issue.apply(CertificateAuthority.of(authority))) : kept;
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(
           "The files of the authority in "
@@ -165,15 +170,16 @@ final class Secrets {
     }
   }
 
-  private Authority.@Nullable Issued issued(String name) throws IOException {
+  private CertificateAuthority.@Nullable Issued issued(String name) throws IOException {
     String certificate = read(name + ".crt");
     return certificate == null
         ? null
-        : new Authority.Issued(
+        : new CertificateAuthority.Issued(
             certificate + "\n", Files.readString(files.folder().resolve(name + ".key")));
   }
 
-  private Authority.Issued keep(String name, Authority.Issued issued) throws IOException {
+  private CertificateAuthority.Issued keep(String name, CertificateAuthority.Issued issued)
+      throws IOException {
     write(name + ".key", issued.keyPem());
     write(name + ".crt", issued.certificatePem());
     return issued;

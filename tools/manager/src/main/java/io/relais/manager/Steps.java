@@ -41,11 +41,11 @@ final class Steps {
 
   final boolean isDry;
   final Dialog dialog;
-  final Surroundings surroundings;
+  final ManagerEnvironment surroundings;
   private final Path log;
   private boolean canLog = true;
 
-  Steps(Dialog dialog, Path log, boolean isDry, Surroundings surroundings) {
+  Steps(Dialog dialog, Path log, boolean isDry, ManagerEnvironment surroundings) {
     this.surroundings = surroundings;
     this.dialog = dialog;
     this.log = log;

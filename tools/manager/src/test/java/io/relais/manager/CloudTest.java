@@ -65,7 +65,8 @@ class CloudTest {
     install(1);
     user.agrees = false;
 
-    assertThatThrownBy(() -> user.runs(CloudTest::addOne)).isInstanceOf(Declined.class);
+    assertThatThrownBy(() -> user.runs(CloudTest::addOne))
+        .isInstanceOf(PlanDeclinedException.class);
 
     assertThat(user.names()).containsExactly("lyon-1");
     assertThat(cloud.machines).containsOnlyKeys("lyon-1");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Hosts that exist as soon as somebody names them, a cloud, and a clock that only pauses move.
 ///
 /// Owner: any thread.
-final class FakeSurroundings implements Surroundings, AutoCloseable {
+final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
   final FakeNodes nodes = new FakeNodes(this);
   final FakeTerraform cloud = new FakeTerraform(this);
   private final Map<String, FakeHost> hosts = new ConcurrentHashMap<>();

@@ -118,7 +118,9 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   /// @return the same, and then the message of the failure
   String fails(Command command) {
     Throwable failure = catchThrowable(() -> run(command, false));
-    assertThat(failure).as("%s", said).isInstanceOfAny(IOException.class, WrongInput.class);
+    assertThat(failure)
+        .as("%s", said)
+        .isInstanceOfAny(IOException.class, InvalidInputException.class);
     return String.join("\n", said) + "\n" + failure.getMessage();
   }
 

@@ -58,7 +58,7 @@ public final class Tokens {
   /// A session that is not stored, so other nodes cannot end it.
   ///
   /// @param passwordHash of the account when it signed in
-  private record Unkept(StoredSession session, String passwordHash) {}
+  private record UnstoredSession(StoredSession session, String passwordHash) {}
 
   /// @param scopes null: none
   public record StoredKey(
@@ -81,7 +81,7 @@ public final class Tokens {
   private final KeyCreators creators;
   private final List<SessionProvider> providers;
   private final Store store;
-  private final Map<String, Unkept> unkept = new ConcurrentHashMap<>();
+  private final Map<String, UnstoredSession> unkept = new ConcurrentHashMap<>();
 
   public Tokens(Administration broker, Accounts accounts, List<SessionProvider> providers) {
     this.providers = providers;
@@ -137,7 +137,7 @@ public final class Tokens {
   }
 
   private @Nullable StoredSession unkept(String id) {
-    Unkept here = unkept.get(id);
+    UnstoredSession here = unkept.get(id);
     return here != null && here.passwordHash.equals(accounts.passwordHash(here.session.account()))
         ? here.session
         : null;
@@ -175,7 +175,7 @@ public final class Tokens {
     boolean isLong = staySignedIn && !first && canStore;
     var session = new StoredSession(account, first, now.plus(isLong ? LONG_LIFE : LIFE));
     if (!canStore) {
-      holdHere(id, new Unkept(session, passwordHash));
+      holdHere(id, new UnstoredSession(session, passwordHash));
     } else {
       makeRoom(account, isLong, now);
       sessions.put(id, session);
@@ -188,7 +188,7 @@ public final class Tokens {
     return new Session(token, session.expiresAt(), stored.role(), first);
   }
 
-  private synchronized void holdHere(String id, Unkept session) {
+  private synchronized void holdHere(String id, UnstoredSession session) {
     if (unkept.size() >= BearerTokens.SESSIONS_MAX) {
       unkept.remove(
           Collections.min(

@@ -267,7 +267,7 @@ public final class ClientCalls {
   }
 
   private QueuedMessage told(QueueEntry entry) {
-    Payloads.Told payload = Payloads.tell(entry.message().payload());
+    Payloads.EncodedPayload payload = Payloads.tell(entry.message().payload());
     long expires = entry.message().expiresAtMillis();
     return new QueuedMessage(
         entry.sequence(),

@@ -275,7 +275,8 @@ public final class DeviceCalls {
   }
 
   private Device.Value told(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
-    Payloads.Told payload = caller.maySee(Caller.PAYLOADS) ? Payloads.tell(of.payload()) : null;
+    Payloads.EncodedPayload payload =
+        caller.maySee(Caller.PAYLOADS) ? Payloads.tell(of.payload()) : null;
     return new Device.Value(
         of.topic(),
         broker.store().calendar().toInstant(of.millis()),

@@ -269,7 +269,7 @@ public final class InsightCalls {
   }
 
   private DelayedMessage told(io.relais.storage.DelayedMessage one) {
-    Payloads.Told payload = Payloads.tell(one.message().payload());
+    Payloads.EncodedPayload payload = Payloads.tell(one.message().payload());
     return new DelayedMessage(
         Long.toString(one.id()),
         one.message().topic(),

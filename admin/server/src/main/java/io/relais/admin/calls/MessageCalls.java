@@ -311,7 +311,7 @@ public final class MessageCalls {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    Payloads.Told payload = Payloads.tell(message.payload());
+    Payloads.EncodedPayload payload = Payloads.tell(message.payload());
     return new io.relais.api.Message(
         message.topic(),
         payload.payload(),
@@ -336,7 +336,7 @@ public final class MessageCalls {
     List<Retained> items = new ArrayList<>();
     for (int i = 0; i < page.messages().size(); i++) {
       Message message = page.messages().get(i);
-      Payloads.Told payload = Payloads.tell(message.payload());
+      Payloads.EncodedPayload payload = Payloads.tell(message.payload());
       items.add(
           new Retained(
               message.topic(),

@@ -35,7 +35,7 @@ public final class Members implements MetricsSampler.Watcher {
   /// @param committed the index of the last entry of the log that a majority has, as far as the
   ///   node knows
   /// @param applied the index of the last entry that the node has applied
-  private record Told(
+  private record NodeReport(
       String state,
       String version,
       int connections,
@@ -45,7 +45,7 @@ public final class Members implements MetricsSampler.Watcher {
       @Nullable Overview metrics,
       @Nullable String log,
       @Nullable Disk disk) {
-    static final Told STARTING = new Told("starting", "", 0, 0, 0, 0, null, null, null);
+    static final NodeReport STARTING = new NodeReport("starting", "", 0, 0, 0, 0, null, null, null);
   }
 
   private record Disk(long freeBytes, long totalBytes) {}
@@ -98,9 +98,9 @@ public final class Members implements MetricsSampler.Watcher {
     }
   }
 
-  private Told own() {
+  private NodeReport own() {
     ClusterView cluster = broker.store().cluster();
-    return new Told(
+    return new NodeReport(
         state(),
         version,
         broker.clients().connectedCount(),
@@ -118,7 +118,7 @@ public final class Members implements MetricsSampler.Watcher {
     if (cluster == null) {
       return List.of(node(self, "single", address.get(), own(), 0));
     }
-    Map<String, @Nullable Told> told = ask(self, cluster);
+    Map<String, @Nullable NodeReport> told = ask(self, cluster);
     long newest =
         told.values().stream().mapToLong(one -> one == null ? 0 : one.committed).max().orElse(0);
     List<Node> nodes = new ArrayList<>();
@@ -129,10 +129,10 @@ public final class Members implements MetricsSampler.Watcher {
   }
 
   /// Asks all nodes at the same time.
-  private Map<String, @Nullable Told> ask(String self, ClusterView cluster) {
+  private Map<String, @Nullable NodeReport> ask(String self, ClusterView cluster) {
     var names = new TreeSet<>(cluster.addresses().keySet());
     names.addAll(cluster.members());
-    Map<String, CompletableFuture<@Nullable Told>> asked = new LinkedHashMap<>();
+    Map<String, CompletableFuture<@Nullable NodeReport>> asked = new LinkedHashMap<>();
     try (ExecutorService threads = Threads.onePerTask()) {
       for (String name : names) {
         asked.put(
@@ -140,16 +140,18 @@ public final class Members implements MetricsSampler.Watcher {
             CompletableFuture.supplyAsync(() -> name.equals(self) ? own() : about(name), threads));
       }
     }
-    Map<String, @Nullable Told> told = new LinkedHashMap<>();
+    Map<String, @Nullable NodeReport> told = new LinkedHashMap<>();
     asked.forEach((name, answer) -> told.put(name, answer.join()));
     return told;
   }
 
   /// @return null if the node does not answer
-  private @Nullable Told about(String other) {
+  private @Nullable NodeReport about(String other) {
     try {
       String text = broker.store().about(other);
-      return text.isEmpty() ? Told.STARTING : NodeRpc.reader().forType(Told.class).readValue(text);
+      return text.isEmpty()
+          ? NodeReport.STARTING
+          : NodeRpc.reader().forType(NodeReport.class).readValue(text);
     } catch (IOException | JacksonException e) { // `gone` tells the operator
       return null;
     }
@@ -164,8 +166,8 @@ public final class Members implements MetricsSampler.Watcher {
   /// @param told null: the node does not answer
   /// @param newest the highest `committed` of all nodes
   private Node node(
-      String name, String role, @Nullable String address, @Nullable Told told, long newest) {
-    if (told == null || told == Told.STARTING) {
+      String name, String role, @Nullable String address, @Nullable NodeReport told, long newest) {
+    if (told == null || told == NodeReport.STARTING) {
       String state = told == null ? "gone" : told.state;
       return new Node(
           name, null, state, role, address, 0, 0, null, null, null, null, null, null, null);

@@ -30,7 +30,7 @@ public final class MetricsSampler implements AutoCloseable {
   private static final int RATE_SECONDS = 5;
 
   /// The counters at one moment.
-  private record Look(long nanos, long[] counts) {}
+  private record CounterSample(long nanos, long[] counts) {}
 
   /// Called after each measurement.
   public interface Watcher {
@@ -43,7 +43,7 @@ public final class MetricsSampler implements AutoCloseable {
   private final List<Watcher> watchers;
   private final RingBuffer fine;
   private final RingBuffer coarse;
-  private final Look[] looks = new Look[COARSE_SECONDS + 1]; // the newest first
+  private final CounterSample[] looks = new CounterSample[COARSE_SECONDS + 1]; // the newest first
   private final long startNanos;
   private final Clock clock;
   private final Worker worker = Worker.platform("pulse", this::sample);
@@ -62,7 +62,7 @@ public final class MetricsSampler implements AutoCloseable {
     names.addAll(measures.gauges().keySet());
     fine = new RingBuffer(names.size(), FINE_HOURS * 3600 / FINE_SECONDS, FINE_SECONDS);
     coarse = new RingBuffer(names.size(), COARSE_HOURS * 3600 / COARSE_SECONDS, COARSE_SECONDS);
-    Look first = count();
+    CounterSample first = count();
     java.util.Arrays.fill(looks, first);
     latest = overview(first);
   }
@@ -82,14 +82,14 @@ public final class MetricsSampler implements AutoCloseable {
     return Duration.ofNanos(pause);
   }
 
-  private Look count() {
-    return new Look(
+  private CounterSample count() {
+    return new CounterSample(
         clock.nanos(),
         measures.counters().values().stream().mapToLong(LongSupplier::getAsLong).toArray());
   }
 
   private synchronized Overview beat() {
-    Look now = count();
+    CounterSample now = count();
     System.arraycopy(looks, 0, looks, 1, looks.length - 1);
     looks[0] = now;
     latest = overview(now);
@@ -115,8 +115,8 @@ public final class MetricsSampler implements AutoCloseable {
   }
 
   private double[] rates(int overSeconds) {
-    Look now = looks[0];
-    Look before = looks[overSeconds];
+    CounterSample now = looks[0];
+    CounterSample before = looks[overSeconds];
     double elapsed = (now.nanos - before.nanos) / 1e9;
     double[] rates = new double[now.counts.length];
     for (int i = 0; i < rates.length; i++) {
@@ -125,7 +125,7 @@ public final class MetricsSampler implements AutoCloseable {
     return rates;
   }
 
-  private Overview overview(Look now) {
+  private Overview overview(CounterSample now) {
     Map<String, Long> counters = new LinkedHashMap<>();
     Map<String, Double> rates = new LinkedHashMap<>();
     double[] all = rates(RATE_SECONDS);

@@ -25,25 +25,25 @@ public final class TopicWatch implements MetricsSampler.Watcher {
   /// The stored document.
   record Stored(String filter, Instant createdAt, String by) {}
 
-  private record Look(long nanos, TopicMeter.Counts counts) {
-    static Look at(TopicMeter meter) {
-      return new Look(System.nanoTime(), meter.counts());
+  private record CounterSample(long nanos, TopicMeter.Counts counts) {
+    static CounterSample at(TopicMeter meter) {
+      return new CounterSample(System.nanoTime(), meter.counts());
     }
   }
 
   private static final class Entry {
     final Stored stored;
     final TopicMeter meter;
-    final ArrayDeque<Look> looks = new ArrayDeque<>(); // the newest first; guarded by this
+    final ArrayDeque<CounterSample> looks = new ArrayDeque<>(); // the newest first; guarded by this
 
     Entry(Stored stored, TopicMeter meter) {
       this.stored = stored;
       this.meter = meter;
-      looks.add(Look.at(meter));
+      looks.add(CounterSample.at(meter));
     }
 
     synchronized void look() {
-      looks.addFirst(Look.at(meter));
+      looks.addFirst(CounterSample.at(meter));
       while (looks.size() > RATE_SECONDS + 1) {
         looks.removeLast();
       }
@@ -51,8 +51,8 @@ public final class TopicWatch implements MetricsSampler.Watcher {
 
     synchronized TopicMetrics told() {
       TopicMeter.Counts now = meter.counts();
-      Look newest = looks.getFirst();
-      Look oldest = looks.getLast();
+      CounterSample newest = looks.getFirst();
+      CounterSample oldest = looks.getLast();
       double seconds = (newest.nanos - oldest.nanos) / 1e9;
       TopicMeter.Counts since = newest.counts;
       TopicMeter.Counts before = oldest.counts;

@@ -66,7 +66,7 @@ public final class WaitingEntries implements Consumer<TimelineEntry> {
   public static io.relais.api.TimelineEntry told(
       TimelineEntry entry, int payloadBytesMax, @Nullable String node) {
     byte[] given = payloadBytesMax == 0 ? null : entry.payload();
-    Payloads.Told payload =
+    Payloads.EncodedPayload payload =
         given == null
             ? null
             : Payloads.tell(

@@ -31,7 +31,7 @@ public final class BuiltInUsers implements AuthenticationSource {
   private volatile Predicate<String> followed; // by other sources, on a listener
   private volatile HashAlgorithm algorithm = HashAlgorithm.ARGON2ID;
   private volatile @Nullable Rehashing rehashing;
-  private volatile @Nullable MadeUpSalts salts;
+  private volatile @Nullable DecoySalts salts;
 
   /// @param file null: none is configured
   /// @param stored the users in the store
@@ -229,7 +229,7 @@ public final class BuiltInUsers implements AuthenticationSource {
   }
 
   /// Accepts logins with SCRAM from now on.
-  public void acceptScram(MadeUpSalts forUnknownUsers) {
+  public void acceptScram(DecoySalts forUnknownUsers) {
     salts = forUnknownUsers;
   }
 
@@ -241,7 +241,7 @@ public final class BuiltInUsers implements AuthenticationSource {
 
   @Override
   public @Nullable Exchange begin(String method, Client client) {
-    MadeUpSalts now = salts;
+    DecoySalts now = salts;
     return now != null && method.equals(ScramExchange.METHOD) && isConfigured()
         ? new ScramExchange(this, now, client)
         : null;

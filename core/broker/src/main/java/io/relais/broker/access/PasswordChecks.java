@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// quick step accepts a password that is remembered or has a quick hash. All others go on to the
 /// slow step, which takes the same time for a wrong password and for an unknown user.
 ///
-/// Owner: any thread. Limits: those of [Guesses] and [RememberedPasswords].
+/// Owner: any thread. Limits: those of [PasswordAttemptLimiter] and [RememberedPasswords].
 final class PasswordChecks {
   private static final Answer STOPPING =
       new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping");
 
   private final Passwords passwords;
-  private final Guesses guesses = new Guesses();
+  private final PasswordAttemptLimiter guesses = new PasswordAttemptLimiter();
   private final RememberedPasswords remembered = new RememberedPasswords();
   private volatile int wrongPasswordsMax; // 0: any number
 

@@ -46,16 +46,16 @@ final class ScramExchange implements AuthenticationSource.Exchange {
       String messages) {}
 
   private final BuiltInUsers users;
-  private final MadeUpSalts salts;
+  private final DecoySalts salts;
   private final Client client;
   private final String serverNonce;
   private @Nullable Challenge challenge;
 
-  ScramExchange(BuiltInUsers users, MadeUpSalts salts, Client client) {
+  ScramExchange(BuiltInUsers users, DecoySalts salts, Client client) {
     this(users, salts, client, ScramVerifier.base64(ScramVerifier.random(18)));
   }
 
-  ScramExchange(BuiltInUsers users, MadeUpSalts salts, Client client, String serverNonce) {
+  ScramExchange(BuiltInUsers users, DecoySalts salts, Client client, String serverNonce) {
     this.users = users;
     this.salts = salts;
     this.client = client;

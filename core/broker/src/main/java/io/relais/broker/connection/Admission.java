@@ -86,12 +86,13 @@ public final class Admission {
 
   // ---- connecting
 
-  /// Checks whether the client may connect. Then calls [Opening#onAdmitted], or refuses the client.
+  /// Checks whether the client may connect. Then calls [ConnectHandler#onAdmitted], or refuses the
+  /// client.
   void ask(Client asking, Packet.Connect said, Peer peer) {
     client = asking;
     if (connection.isOfBridge()) {
       connection.reader().pause(PauseReason.ANSWER);
-      life().goOn(Opening::onAdmitted);
+      life().goOn(ConnectHandler::onAdmitted);
       return;
     }
     loop.updateTime();
@@ -154,7 +155,7 @@ public final class Admission {
     }
     connection.reader().pause(PauseReason.ANSWER);
     policyAsked = true;
-    askPolicy(known, () -> life().goOn(Opening::onAdmitted));
+    askPolicy(known, () -> life().goOn(ConnectHandler::onAdmitted));
   }
 
   /// @param why for the log. The client only learns that its login was refused

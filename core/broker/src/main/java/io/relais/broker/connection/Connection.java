@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 /// object that handles it.
 ///
 /// - [PacketReader] turns bytes into packets.
-/// - [Opening] handles CONNECT and sends CONNACK.
+/// - [ConnectHandler] handles CONNECT and sends CONNACK.
 /// - [Session] handles messages and subscriptions.
 /// - [Admission] checks whether the client may connect and stay connected.
 /// - [Lifecycle] ends the connection.
@@ -301,7 +301,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
     Packet packet = PacketDecoder.decode(replies.version(), Sender.CLIENT, array, at, end);
     if (packet instanceof Packet.Connect said && life.phase() == Phase.WAITING) {
       replies.onConnect(said);
-      trace.onConnect(Opening.client(said, said.clientId(), peer()), said.username());
+      trace.onConnect(ConnectHandler.client(said, said.clientId(), peer()), said.username());
       trace.received(array, at, end); // the client could not be traced before CONNECT
     }
     trace.tell(Direction.IN, packet, replies.version(), end - at);
@@ -317,8 +317,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
     }
   }
 
-  private Opening newOpening(Packet.Connect said) {
-    return new Opening(
+  private ConnectHandler newOpening(Packet.Connect said) {
+    return new ConnectHandler(
         loop,
         this,
         said,

@@ -2,7 +2,7 @@ package io.relais.broker.connection;
 
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.Wheel;
+import io.relais.broker.loop.TimerWheel;
 import io.relais.broker.session.SessionConnection;
 import io.relais.protocol.ReasonCode;
 import org.slf4j.Logger;
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// something within its keep-alive time, and close the connection at the end.
 ///
 /// Owner: the connection's loop. All times are log time.
-final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
+final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   private static final Logger LOG = LoggerFactory.getLogger(Deadlines.class);
 
   /// How long the client may take to close the connection after our last packet.
@@ -35,7 +35,7 @@ final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
   private static final int PROGRESS_BYTES = 1024;
 
   private final Loop loop;
-  private final Wheel wheel;
+  private final TimerWheel wheel;
   private final Connection connection;
   private final long openedMillis;
   private final int connectMillis; // the time left for CONNECT
@@ -47,7 +47,7 @@ final class Deadlines implements Wheel.Timed, SessionConnection.Activity {
   private long outputTakenBytes; // at the last call of `takesOutput`
 
   /// @param connectMillis the time that is left for CONNECT
-  Deadlines(Loop loop, Wheel wheel, Connection connection, int connectMillis) {
+  Deadlines(Loop loop, TimerWheel wheel, Connection connection, int connectMillis) {
     this.loop = loop;
     this.wheel = wheel;
     this.connection = connection;

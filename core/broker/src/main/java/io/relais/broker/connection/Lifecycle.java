@@ -60,7 +60,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   private final Channel channel;
   private final @Nullable MaintenanceReasonCodes configuredReasonCodes;
   private Phase phase = Phase.WAITING;
-  private @Nullable Opening opening; // only while the phase is OPENING
+  private @Nullable ConnectHandler opening; // only while the phase is OPENING
 
   Lifecycle(
       Loop loop,
@@ -98,14 +98,14 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   // ---- connecting
 
-  void onConnect(Opening begun) {
+  void onConnect(ConnectHandler begun) {
     phase = Phase.OPENING;
     opening = begun;
     opening.begin();
   }
 
   /// Continues with CONNECT, unless the connection has ended.
-  void goOn(Consumer<Opening> then) {
+  void goOn(Consumer<ConnectHandler> then) {
     assert loop.inEventLoop();
     if (opening != null) {
       then.accept(opening);
@@ -113,7 +113,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// Like [#goOn], but callable from any thread.
-  void whileOpening(Consumer<Opening> then) {
+  void whileOpening(Consumer<ConnectHandler> then) {
     loop.eventLoop().execute(() -> goOn(then));
   }
 

@@ -6,15 +6,15 @@ import io.relais.broker.loop.BufferPool;
 import io.relais.broker.loop.DirectMemory;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
-import io.relais.broker.loop.Wheel;
+import io.relais.broker.loop.TimerWheel;
 import io.relais.broker.outbound.Replays;
 import io.relais.broker.outbound.SlowSubscribers;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.PublishTracing;
 import io.relais.broker.routing.Router;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.Session;
 import io.relais.broker.session.SessionRecheck;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
 import io.relais.broker.trace.TraceLimits;
@@ -33,7 +33,7 @@ public record LoopParts(
     LoopBudgets budgets,
     DirectMemory directMemory,
     LoopConnections connections,
-    Wheel wheel,
+    TimerWheel wheel,
     Distributor distributor,
     Replays replays,
     SlowSubscribers slow,
@@ -48,7 +48,7 @@ public record LoopParts(
       Loop loop,
       NodeSettings node,
       Router router,
-      Directory directory,
+      SessionRegistry directory,
       AtomicInteger connectionCount) {
     int loops = node.loops();
     TraceLimits limits = node.traces();
@@ -66,7 +66,7 @@ public record LoopParts(
         new LoopBudgets(node.memoryBytes(), loops),
         new DirectMemory(loop, connections::outboxes, node.memoryBytes(), loops),
         connections,
-        new Wheel(),
+        new TimerWheel(),
         new Distributor(loop, router, tracing),
         new Replays(loop),
         new SlowSubscribers(),

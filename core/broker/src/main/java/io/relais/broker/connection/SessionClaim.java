@@ -3,8 +3,8 @@ package io.relais.broker.connection;
 import io.relais.broker.count.Counter;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.session.Directory;
 import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionRegistry;
 import io.relais.cluster.Store;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
@@ -36,7 +36,7 @@ final class SessionClaim {
     ENDED
   }
 
-  private final Directory directory;
+  private final SessionRegistry directory;
   private final Store store;
   private final RemoteNodes remote;
   private final Loop loop;
@@ -46,7 +46,7 @@ final class SessionClaim {
   private Command.Parting parting = Command.Parting.LOST;
   private List<Runnable> waiting = List.of(); // for the end of the session
 
-  SessionClaim(Loop loop, Directory directory, Store store, RemoteNodes remote) {
+  SessionClaim(Loop loop, SessionRegistry directory, Store store, RemoteNodes remote) {
     this.directory = directory;
     this.store = store;
     this.remote = remote;
@@ -65,9 +65,9 @@ final class SessionClaim {
 
   // ---- claiming
 
-  /// Claims a session. Then calls [Opening#onSession] or [Opening#onSessionRefused], unless the
-  /// connection ends first.
-  void take(Session wanted, Packet.Connect said, Opening opening) {
+  /// Claims a session. Then calls [ConnectHandler#onSession] or [ConnectHandler#onSessionRefused],
+  /// unless the connection ends first.
+  void take(Session wanted, Packet.Connect said, ConnectHandler opening) {
     session = wanted;
     stage = Stage.TAKING;
     Session there = directory.put(wanted);
@@ -84,7 +84,7 @@ final class SessionClaim {
         .execute(() -> there.connection().life().yieldSession(then)); // [MQTT-3.1.4-3]
   }
 
-  private void claim(Session wanted, Packet.Connect said, Opening opening) {
+  private void claim(Session wanted, Packet.Connect said, ConnectHandler opening) {
     if (stage == Stage.GIVEN_UP) {
       letGo(-1);
       return;
@@ -117,7 +117,7 @@ final class SessionClaim {
   }
 
   /// A resumed session opens only after the policies have seen its subscriptions.
-  private void onAnswer(Outcome outcome, Session wanted, Opening opening) {
+  private void onAnswer(Outcome outcome, Session wanted, ConnectHandler opening) {
     if (stage == Stage.TAKING
         && outcome instanceof Outcome.Claimed claimed
         && claimed.sessionPresent()) {
@@ -163,7 +163,7 @@ final class SessionClaim {
         || entry.property() == Property.MESSAGE_EXPIRY_INTERVAL;
   }
 
-  private void onClaimed(Outcome outcome, Session wanted, Opening opening) {
+  private void onClaimed(Outcome outcome, Session wanted, ConnectHandler opening) {
     if (outcome instanceof Outcome.Claimed claimed) {
       wanted.open(claimed);
     }

@@ -1,7 +1,7 @@
 package io.relais.broker.forwarding;
 
-import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.Distributor;
 import io.relais.cluster.Lane;
 import io.relais.storage.Command;
@@ -20,18 +20,18 @@ import org.slf4j.LoggerFactory;
 /// and in a cluster everything that goes through the log. The first loop routes all of them, so
 /// subscribers on all nodes get them in the order of the log.
 ///
-/// Owner: the applier. Any loop may call [#append]. Limits: those of [Inflow].
+/// Owner: the applier. Any loop may call [#append]. Limits: those of [LoopBackpressure].
 public final class AppliedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
 
   private final Distributor distributor;
-  private final Inflow inflow;
+  private final LoopBackpressure inflow;
   private List<Consumer<Distributor>> sends = new ArrayList<>();
   private Map<Loop, List<Runnable>> afterwards = new HashMap<>();
   private long bytes;
 
   /// @param distributor the first loop's distributor
-  public AppliedMessages(Distributor distributor, Inflow inflow) {
+  public AppliedMessages(Distributor distributor, LoopBackpressure inflow) {
     this.distributor = distributor;
     this.inflow = inflow;
   }

@@ -18,7 +18,8 @@ enum Frame {
   MESSAGES,
   /// The position that the receiver must apply before it delivers the next messages.
   AFTER,
-  /// The position up to which the sender has the messages for its members, see [Entrusted].
+  /// The position up to which the sender has the messages for its members, see
+  /// [UnconfirmedMessages].
   REACHED,
   /// See [Barrier#announce].
   ANNOUNCE,
@@ -32,7 +33,7 @@ enum Frame {
   RATES,
   /// The sender supports [#CROSSING] and [#CROSSED].
   CONFIRMS,
-  /// The QoS 1 messages of one turn of one loop, see [Crossings].
+  /// The QoS 1 messages of one turn of one loop, see [DirectForwarder].
   CROSSING,
   /// Confirms that the sender has passed the messages of a [#CROSSING] frame to its subscribers.
   CROSSED;

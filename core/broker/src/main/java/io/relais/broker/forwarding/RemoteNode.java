@@ -36,7 +36,7 @@ public final class RemoteNode implements RemoteSubscriber {
   }
 
   final String name;
-  final Entrusted entrusted = new Entrusted();
+  final UnconfirmedMessages entrusted = new UnconfirmedMessages();
   long awaited; // the last position of a Frame.AFTER; only the link uses it
   long answeredStamp = Long.MIN_VALUE / 2; // of the newest barrier response; link thread only
 

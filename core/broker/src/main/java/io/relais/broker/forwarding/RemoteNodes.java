@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /// The other nodes of a cluster, as the broker sees them. Each node tells the others which filters
 /// its clients subscribe to, and gets only the QoS 0 messages that match. Messages of QoS 1 and 2
-/// reach other nodes through the log or through [Crossings]. If the node chosen for a shared group
-/// fails before it receives the message, another node is chosen.
+/// reach other nodes through the log or through [DirectForwarder]. If the node chosen for a shared
+/// group fails before it receives the message, another node is chosen.
 ///
 /// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
 /// *any thread*.
@@ -63,12 +63,12 @@ public final class RemoteNodes implements Bus.Receiver {
   private final Bus bus;
   private final SubscriptionTree tree;
   private final GroupObserver groupObserver;
-  private final List<Crossings> crossings; // by loop
+  private final List<DirectForwarder> crossings; // by loop
   private final List<Distributor> distributors;
   private final Map<String, RemoteNode> nodes =
       new ConcurrentHashMap<>(); // of the last link to each
   private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
-  private final Arrivals arrivals;
+  private final PeerMessageReceiver arrivals;
   private final List<TurnRequests> requests; // by loop
 
   /// The nodes whose subscriptions this one knows.
@@ -90,15 +90,15 @@ public final class RemoteNodes implements Bus.Receiver {
     this.rates = rates;
     this.barrier = new Barrier(bus, local, System::nanoTime);
     this.crossings =
-        distributors.stream().map(distributor -> new Crossings(distributor.loop())).toList();
+        distributors.stream().map(distributor -> new DirectForwarder(distributor.loop())).toList();
     distributors.forEach(
         distributor -> distributor.afterFlush(crossings(distributor.loop())::flush));
-    this.arrivals = new Arrivals(distributors, crossings, barrier, bus);
+    this.arrivals = new PeerMessageReceiver(distributors, crossings, barrier, bus);
     this.requests =
         distributors.stream().map(one -> new TurnRequests(one.loop(), barrier)).toList();
   }
 
-  public Crossings crossings(Loop loop) {
+  public DirectForwarder crossings(Loop loop) {
     return crossings.get(loop.index());
   }
 
@@ -243,7 +243,7 @@ public final class RemoteNodes implements Bus.Receiver {
         }
       }
       case MEMBERS -> {
-        SubscriptionFilter group = Arrivals.group(reader.string());
+        SubscriptionFilter group = PeerMessageReceiver.group(reader.string());
         tree.set(new RemoteMembers(group, node(node), reader.variableInt()));
         groupObserver.onMembers(group);
       }
@@ -353,7 +353,7 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Tracks a message until the chosen node confirms it. Only remote nodes need tracking, because
   /// only they can fail while this node keeps running.
-  public void entrust(String node, Entrusted.Entry one) {
+  public void entrust(String node, UnconfirmedMessages.Entry one) {
     if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
       return;
     }
@@ -373,7 +373,7 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Chooses another member because the chosen node is down. That node may already have delivered
   /// the message, so a QoS 2 message is dropped to avoid a duplicate.
-  private void chooseAgain(Entrusted.Entry one) {
+  private void chooseAgain(UnconfirmedMessages.Entry one) {
     Message message = one.message();
     Distributor to =
         distributors.get(Math.floorMod(message.topic().hashCode(), distributors.size()));

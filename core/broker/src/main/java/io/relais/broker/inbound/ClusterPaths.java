@@ -4,7 +4,7 @@ import io.relais.broker.AckLevel;
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.forwarding.AppliedMessages;
-import io.relais.broker.forwarding.Crossings;
+import io.relais.broker.forwarding.DirectForwarder;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the messages of one publisher in order in a cluster. A message travels either through the
 /// log or directly to subscribers, and either path can be faster. So while messages are pending in
 /// the log, later messages of the same QoS also use the log. Conversely, a message enters the log
-/// only after earlier messages have been forwarded over the direct links. [Crossings] does the
-/// forwarding at QoS 1.
+/// only after earlier messages have been forwarded over the direct links. [DirectForwarder] does
+/// the forwarding at QoS 1.
 ///
 /// Owner: the publisher's loop.
 public final class ClusterPaths implements PublishPaths {
@@ -45,7 +45,7 @@ public final class ClusterPaths implements PublishPaths {
   private final Loop loop;
   private final Store store;
   private final RemoteNodes remote;
-  private final Crossings crossings;
+  private final DirectForwarder crossings;
   private final AppliedMessages applied;
   private final int[] inLog = new int[3]; // by QoS
   private final int[] followers = new int[3];

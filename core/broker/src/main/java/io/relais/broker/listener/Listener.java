@@ -67,7 +67,7 @@ public final class Listener implements AutoCloseable {
   private final Map<EventLoop, TlsQueue> tlsQueues = new ConcurrentHashMap<>();
   private final Workers tlsThreads;
   private final @Nullable UnixPath unixPath;
-  private final Entrance entrance;
+  private final ConnectionAcceptor entrance;
   private final ServerBootstrap bootstrap;
   private Channel channel; // under the lock, like the two below
   private @Nullable Channel onIpv6Loopback;
@@ -123,7 +123,7 @@ public final class Listener implements AutoCloseable {
     try {
       TlsSettings tls = settings.tls();
       if (tls != null && tls.context() != null) {
-        return GivenTls.of(tls.context(), tls);
+        return ProvidedTlsContext.of(tls.context(), tls);
       }
       return tls == null ? null : new TlsIdentity(settings.name(), tls);
     } catch (IOException e) {
@@ -149,7 +149,7 @@ public final class Listener implements AutoCloseable {
     this.strangers = strangers;
     this.trustedProxies = AddressRanges.parse(settings.trustedProxies());
     this.origins = OriginRule.of(settings.allowedOrigins());
-    this.entrance = new Entrance(settings, counters, Clock.SYSTEM, isHeld);
+    this.entrance = new ConnectionAcceptor(settings, counters, Clock.SYSTEM, isHeld);
     boolean unix = settings.transport() == Transport.UNIX;
     this.unixPath = unix ? new UnixPath(Path.of(settings.bind())) : null;
     this.tls = identity(settings);
@@ -272,12 +272,14 @@ public final class Listener implements AutoCloseable {
   private final class Beginning extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel accepted) {
-      if (accepted.hasAttr(Entrance.REFUSED)) {
+      if (accepted.hasAttr(ConnectionAcceptor.REFUSED)) {
         refusals.onHandshake(
             accepted.remoteAddress(),
             settings,
-            accepted.attr(Entrance.REFUSED).get() == Refusal.RATE ? Cause.TOO_FAST : Cause.FULL);
-        accepted.pipeline().addLast(new Farewell());
+            accepted.attr(ConnectionAcceptor.REFUSED).get() == Refusal.RATE
+                ? Cause.TOO_FAST
+                : Cause.FULL);
+        accepted.pipeline().addLast(new LingeringClose());
         return;
       }
       SocketAddress remote = accepted.remoteAddress();

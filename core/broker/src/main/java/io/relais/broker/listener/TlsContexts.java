@@ -9,7 +9,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// Where a listener gets TLS from: files, or the program that embeds the node.
-sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, GivenTls {
+sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, ProvidedTlsContext {
   /// The JDK's context for a new connection.
   SslContext context();
 

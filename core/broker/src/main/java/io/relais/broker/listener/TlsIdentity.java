@@ -44,12 +44,12 @@ final class TlsIdentity implements TlsContexts {
   /// The current contents of the files, or why they cannot be read.
   ///
   /// @param crlFailure why there are no lists of revoked certificates
-  private record Look(
+  private record FileSnapshot(
       @Nullable Contents contents,
       List<TlsFile> crl,
       @Nullable IOException failure,
       @Nullable IOException crlFailure) {
-    static Look at(TlsSettings settings) {
+    static FileSnapshot at(TlsSettings settings) {
       List<TlsFile> crl = new ArrayList<>();
       IOException crlFailure = null;
       try {
@@ -61,17 +61,17 @@ final class TlsIdentity implements TlsContexts {
         crlFailure = e;
       }
       try {
-        return new Look(Contents.of(settings), List.copyOf(crl), null, crlFailure);
+        return new FileSnapshot(Contents.of(settings), List.copyOf(crl), null, crlFailure);
       } catch (IOException e) {
-        return new Look(null, List.of(), e, crlFailure);
+        return new FileSnapshot(null, List.of(), e, crlFailure);
       }
     }
 
-    boolean sameAs(Look other) {
+    boolean sameAs(FileSnapshot other) {
       return Objects.equals(contents, other.contents);
     }
 
-    boolean hasSameListsAs(Look other) {
+    boolean hasSameListsAs(FileSnapshot other) {
       return crl.equals(other.crl) && (crlFailure == null) == (other.crlFailure == null);
     }
   }
@@ -99,19 +99,19 @@ final class TlsIdentity implements TlsContexts {
   private volatile SslContext context;
   private volatile @Nullable X509TrustManager trust; // null: no client certificates
   private volatile @Nullable BoringSsl boringSsl;
-  private Look served;
+  private FileSnapshot served;
   private volatile Material material;
-  private Look listed;
+  private FileSnapshot listed;
   private RevocationLists lists;
   private List<String> problems;
-  private @Nullable Look unlisted; // lists that could not be read, once
+  private @Nullable FileSnapshot unlisted; // lists that could not be read, once
   private @Nullable Thread watcher;
 
   /// @throws IOException with the file and the problem
   TlsIdentity(String listener, TlsSettings settings) throws IOException {
     this.listener = listener;
     this.settings = settings;
-    this.served = Look.at(settings);
+    this.served = FileSnapshot.at(settings);
     this.listed = served;
     this.material = material(settings, served);
     this.lists = lists(settings, served);
@@ -171,7 +171,7 @@ final class TlsIdentity implements TlsContexts {
   }
 
   private void run() {
-    Look failed = served;
+    FileSnapshot failed = served;
     boolean logged = true;
     while (true) {
       try {
@@ -180,7 +180,7 @@ final class TlsIdentity implements TlsContexts {
         return;
       }
       rotateTicketKeys(Instant.now());
-      Look now = Look.at(settings);
+      FileSnapshot now = FileSnapshot.at(settings);
       lookAtLists(now);
       if (now.sameAs(served)) {
         failed = served;
@@ -235,7 +235,7 @@ final class TlsIdentity implements TlsContexts {
 
   /// Applies lists that have changed or expired. If they cannot be read twice in a row, no client
   /// certificate is trusted. Once is not enough, because a file may just be changing.
-  private void lookAtLists(Look now) {
+  private void lookAtLists(FileSnapshot now) {
     if (settings.crl().isEmpty()) {
       return;
     }
@@ -260,7 +260,7 @@ final class TlsIdentity implements TlsContexts {
     }
   }
 
-  private RevocationLists changed(Look now) {
+  private RevocationLists changed(FileSnapshot now) {
     boolean again = unlisted != null && now.hasSameListsAs(unlisted);
     try {
       RevocationLists next = lists(settings, now);
@@ -320,14 +320,14 @@ final class TlsIdentity implements TlsContexts {
     }
   }
 
-  private static RevocationLists lists(TlsSettings settings, Look look) throws IOException {
+  private static RevocationLists lists(TlsSettings settings, FileSnapshot look) throws IOException {
     if (look.crlFailure != null) {
       throw look.crlFailure;
     }
     return settings.crl().isEmpty() ? RevocationLists.none() : RevocationLists.of(look.crl);
   }
 
-  private static Material material(TlsSettings settings, Look look) throws IOException {
+  private static Material material(TlsSettings settings, FileSnapshot look) throws IOException {
     if (look.failure != null) {
       throw look.failure;
     }

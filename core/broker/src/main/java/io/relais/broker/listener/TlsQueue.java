@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// or slow clients do not block others.
 ///
 /// Owner: the event loop. Limits: [#COMPUTING_MAX] answers at once. If many clients wait, the
-/// [Entrance] accepts no more. Their first bytes count as memory of clients before login.
+/// [ConnectionAcceptor] accepts no more. Their first bytes count as memory of clients before login.
 final class TlsQueue {
   static final int COMPUTING_MAX = 8;
 

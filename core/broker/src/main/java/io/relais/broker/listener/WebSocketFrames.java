@@ -209,13 +209,13 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     return defined || (code >= 3000 && code <= 4999) ? code : PROTOCOL_ERROR;
   }
 
-  /// Sends a close frame, and closes the connection with [Farewell].
+  /// Sends a close frame, and closes the connection with [LingeringClose].
   private void end(ChannelHandlerContext ctx, int code) {
     if (closing) {
       return;
     }
     closing = true;
-    Farewell.say(ctx.channel(), ctx.writeAndFlush(closeFrame(ctx, code)));
+    LingeringClose.say(ctx.channel(), ctx.writeAndFlush(closeFrame(ctx, code)));
   }
 
   private static ByteBuf closeFrame(ChannelHandlerContext ctx, int code) {

@@ -217,7 +217,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
           .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, "13");
     }
     if (handshake.count(answer.refusal, answer.cause())) {
-      Farewell.say(ctx.channel(), ctx.writeAndFlush(response));
+      LingeringClose.say(ctx.channel(), ctx.writeAndFlush(response));
     } else {
       response.release();
     }

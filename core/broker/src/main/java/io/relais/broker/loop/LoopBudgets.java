@@ -16,7 +16,7 @@ public final class LoopBudgets {
   private final HeldMemory unfinished;
   private final ByteBudget longNames;
   private final ByteBudget newerRetained;
-  private final ReadingTurns readingTurns = new ReadingTurns();
+  private final QueueReadScheduler readingTurns = new QueueReadScheduler();
   private final long backlogBytesMax;
   private long windowBytesLeft;
   private long spareBytesLeft;
@@ -58,7 +58,7 @@ public final class LoopBudgets {
   }
 
   /// Limits the pages that are read from queues at a time.
-  public ReadingTurns readingTurns() {
+  public QueueReadScheduler readingTurns() {
     return readingTurns;
   }
 

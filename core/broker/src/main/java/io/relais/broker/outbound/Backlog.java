@@ -41,7 +41,7 @@ final class Backlog {
       boolean retain,
       int[] ids,
       @Nullable Subscription member,
-      @Nullable GivenEntry given,
+      @Nullable AssignedEntry given,
       long sinceMillis) {
 
     private long bytes() {

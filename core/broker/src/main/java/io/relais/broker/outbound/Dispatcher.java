@@ -2,8 +2,8 @@ package io.relais.broker.outbound;
 
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
-import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.RemoteMembers;
 import io.relais.broker.routing.SharedGroup;
 import io.relais.broker.routing.Subscription;
@@ -92,9 +92,9 @@ final class Dispatcher {
   private boolean ended;
 
   // Collected during one run.
-  private final List<GivenEntry> assigning = new ArrayList<>();
-  private final List<GivenEntry> removing = new ArrayList<>();
-  private final List<GivenEntry> sending = new ArrayList<>();
+  private final List<AssignedEntry> assigning = new ArrayList<>();
+  private final List<AssignedEntry> removing = new ArrayList<>();
+  private final List<AssignedEntry> sending = new ArrayList<>();
   private long[] done = new long[16];
   private int doneCount;
 
@@ -172,7 +172,7 @@ final class Dispatcher {
   }
 
   /// Blocks the caller if the dispatcher's loop is far behind.
-  void onOffered(List<QueueEntry> entries, Inflow inflow) {
+  void onOffered(List<QueueEntry> entries, LoopBackpressure inflow) {
     arrived.add(() -> entries.forEach(this::takeUp));
     inflow.execute(loop, entries.stream().mapToLong(QueueEntry::bytes).sum(), this::run);
   }
@@ -390,7 +390,7 @@ final class Dispatcher {
   }
 
   private void give(Subscription member, QueueEntry entry) {
-    var given = new GivenEntry(this, entry, member, GivenEntry.NOT_MOVED);
+    var given = new AssignedEntry(this, entry, member, AssignedEntry.NOT_MOVED);
     int qos = Math.min(entry.qos(), member.qos); // [MQTT-4.8.2-3]
     member.onTheWay++;
     out.add(entry.sequence());
@@ -426,7 +426,7 @@ final class Dispatcher {
               unused -> Arrays.stream(sequences).forEach(out::remove));
     }
     if (!removing.isEmpty()) {
-      List<GivenEntry> removed = List.copyOf(removing);
+      List<AssignedEntry> removed = List.copyOf(removing);
       removing.clear();
       long[] sequences = removed.stream().mapToLong(one -> one.entry().sequence()).toArray();
       loop.lane()
@@ -439,10 +439,10 @@ final class Dispatcher {
               });
     }
     if (!assigning.isEmpty()) {
-      List<GivenEntry> assigned = List.copyOf(assigning);
+      List<AssignedEntry> assigned = List.copyOf(assigning);
       assigning.clear();
       List<Command.Assignment> entries = new ArrayList<>(assigned.size());
-      for (GivenEntry one : assigned) {
+      for (AssignedEntry one : assigned) {
         SessionStatus session = one.member().session();
         long epoch = session.isPersistent() ? 0 : session.epoch();
         entries.add(new Command.Assignment(one.entry().sequence(), session.clientId(), epoch));
@@ -458,11 +458,11 @@ final class Dispatcher {
     }
   }
 
-  private void onRemoved(List<GivenEntry> entries, List<Boolean> existed) {
+  private void onRemoved(List<AssignedEntry> entries, List<Boolean> existed) {
     assert loop.inEventLoop();
-    List<GivenEntry> removed = new ArrayList<>(entries.size());
+    List<AssignedEntry> removed = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
-      GivenEntry one = entries.get(i);
+      AssignedEntry one = entries.get(i);
       if (existed.get(i)) {
         out.remove(one.entry().sequence());
         removed.add(one);
@@ -474,7 +474,7 @@ final class Dispatcher {
   }
 
   /// The entry is no longer in the queue, so other cached entries may be stale too.
-  private void onMissing(GivenEntry one) {
+  private void onMissing(AssignedEntry one) {
     out.remove(one.entry().sequence());
     one.member().onTheWay--;
     letGo();
@@ -485,9 +485,9 @@ final class Dispatcher {
   ///
   /// @param removed whether the entries have left the queue. If not, they stay there until they are
   ///   acknowledged
-  private void bring(List<GivenEntry> entries, boolean removed) {
-    Map<Loop, List<GivenEntry>> byLoop = new HashMap<>();
-    for (GivenEntry one : entries) {
+  private void bring(List<AssignedEntry> entries, boolean removed) {
+    Map<Loop, List<AssignedEntry>> byLoop = new HashMap<>();
+    for (AssignedEntry one : entries) {
       Loop to = one.member().session().loop();
       byLoop.computeIfAbsent(to, absent -> new ArrayList<>()).add(one);
     }
@@ -495,10 +495,10 @@ final class Dispatcher {
   }
 
   /// Runs on the loop of these members.
-  private void offer(Loop to, List<GivenEntry> entries, boolean removed) {
+  private void offer(Loop to, List<AssignedEntry> entries, boolean removed) {
     assert to.inEventLoop();
     to.updateTime();
-    for (GivenEntry one : entries) {
+    for (AssignedEntry one : entries) {
       GroupMember receiver = GroupMember.of(one.member());
       if (removed) {
         receiver.offer(one.entry().message(), one.member());
@@ -510,12 +510,12 @@ final class Dispatcher {
     tell(() -> entries.forEach(one -> one.member().onTheWay--));
   }
 
-  private void onAssigned(List<GivenEntry> assigned, List<Long> sequences) {
+  private void onAssigned(List<AssignedEntry> assigned, List<Long> sequences) {
     assert loop.inEventLoop();
     Map<Loop, List<Subscription>> taken = new HashMap<>();
-    List<GivenEntry> moved = new ArrayList<>();
+    List<AssignedEntry> moved = new ArrayList<>();
     for (int i = 0; i < assigned.size(); i++) {
-      GivenEntry one = assigned.get(i);
+      AssignedEntry one = assigned.get(i);
       Subscription member = one.member();
       long sequence = sequences.get(i);
       if (sequence == Outcome.NO_ENTRY) {

@@ -1,8 +1,8 @@
 package io.relais.broker.outbound;
 
 import io.relais.broker.forwarding.RemoteNodes;
-import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.QueueEntry;
@@ -68,7 +68,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
   }
 
   /// Called at the end of a batch.
-  public void flush(Inflow inflow) {
+  public void flush(LoopBackpressure inflow) {
     if (!offered.isEmpty()) {
       offered.forEach((dispatcher, entries) -> dispatcher.onOffered(entries, inflow));
       offered.clear();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a client may get another QoS 1 or 2 message, from its [Window] and its [Pace],
-/// and recognizes messages that are stuck in flight.
+/// Decides whether a client may get another QoS 1 or 2 message, from its [Window] and its
+/// [InFlightPacer], and recognizes messages that are stuck in flight.
 ///
 /// Owner: the session's loop.
 public final class FlowControl {
@@ -27,7 +27,7 @@ public final class FlowControl {
   private final Window window;
   private final int windowMax;
   private final boolean isPaced;
-  private final Pace pace = new Pace();
+  private final InFlightPacer pace = new InFlightPacer();
   private boolean waitsForPace;
 
   FlowControl(
@@ -58,7 +58,8 @@ public final class FlowControl {
     if (!waitsForPace) {
       waitsForPace = true;
       var unused =
-          loop.eventLoop().schedule(this::onWaited, Pace.SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+          loop.eventLoop()
+              .schedule(this::onWaited, InFlightPacer.SILENCE_MILLIS, TimeUnit.MILLISECONDS);
     }
     return false;
   }

@@ -38,7 +38,8 @@ public final class GroupMember {
   private volatile int credit;
   private volatile boolean isBusy;
   private List<SubscriptionFilter> groups = List.of();
-  private @Nullable Map<Long, GivenEntry.Ticket> tickets; // of the entries in flight, by sequence
+  private @Nullable Map<Long, AssignedEntry.Ticket>
+      tickets; // of the entries in flight, by sequence
 
   GroupMember(
       Outbound outbound,
@@ -93,7 +94,7 @@ public final class GroupMember {
   }
 
   /// Sends a QoS 1 or 2 entry of a shared queue to this transient session.
-  void offerGiven(GivenEntry assigned) {
+  void offerGiven(AssignedEntry assigned) {
     assert loop.inEventLoop();
     if (!outbound.session().isOpen()) {
       assigned.ticket().giveBack();
@@ -114,7 +115,7 @@ public final class GroupMember {
 
   /// Whether an entry must return to its named queue, because the access rules have changed or the
   /// message has expired. The dispatcher then decides what to do with the entry.
-  boolean mustReturn(@Nullable GivenEntry assigned) {
+  boolean mustReturn(@Nullable AssignedEntry assigned) {
     if (assigned == null || !assigned.isNamed()) {
       return false;
     }
@@ -122,17 +123,17 @@ public final class GroupMember {
     return outbound.holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
   }
 
-  void onSent(long sequence, GivenEntry entry) {
+  void onSent(long sequence, AssignedEntry entry) {
     if (tickets == null) {
       tickets = new LinkedHashMap<>();
     }
-    GivenEntry.Ticket ticket = entry.ticket();
+    AssignedEntry.Ticket ticket = entry.ticket();
     tickets.put(sequence, ticket);
     budgets.chargeWindow(ticket.heldBytes());
   }
 
   void onAcknowledged(long sequence) {
-    GivenEntry.Ticket ticket = tickets == null ? null : tickets.remove(sequence);
+    AssignedEntry.Ticket ticket = tickets == null ? null : tickets.remove(sequence);
     if (ticket != null) {
       budgets.chargeWindow(-ticket.heldBytes());
       ticket.acknowledge();
@@ -142,7 +143,7 @@ public final class GroupMember {
   /// Returns the unacknowledged entries, oldest first, so that other members get them in order.
   void end() {
     if (tickets != null) {
-      for (GivenEntry.Ticket ticket : tickets.values()) {
+      for (AssignedEntry.Ticket ticket : tickets.values()) {
         budgets.chargeWindow(-ticket.heldBytes());
         ticket.giveBack();
       }

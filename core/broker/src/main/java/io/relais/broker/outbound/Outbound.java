@@ -338,7 +338,7 @@ public final class Outbound implements Subscriber {
       boolean retain,
       int[] ids,
       @Nullable Subscription member,
-      @Nullable GivenEntry from) {
+      @Nullable AssignedEntry from) {
     if (holdsBack(delivery.topic())) {
       delivery.countDrop(loop, DropReason.NOT_AUTHORIZED, clientId);
       return DeliveryOutcome.DROPPED;
@@ -459,7 +459,7 @@ public final class Outbound implements Subscriber {
       boolean retain,
       int[] ids,
       @Nullable Subscription member,
-      @Nullable GivenEntry from,
+      @Nullable AssignedEntry from,
       long sinceMillis) {
     long sequence = window.firstFree(nextSequence);
     int packetId = Window.usualId(sequence);

@@ -5,7 +5,7 @@ import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
-import io.relais.broker.loop.ReadingTurns;
+import io.relais.broker.loop.QueueReadScheduler;
 import io.relais.broker.outbound.Window.Sent;
 import io.relais.broker.outbound.Window.State;
 import io.relais.broker.routing.DeliveryOutcome;
@@ -21,7 +21,7 @@ import java.util.List;
 
 /// Sends the entries of a persistent session's queue to its client, and tells the store when they
 /// are finished. The store passes on each new entry. If the client is not ready for it, the entry
-/// is read later, as part of a page. Sessions take turns to read ([ReadingTurns]).
+/// is read later, as part of a page. Sessions take turns to read ([QueueReadScheduler]).
 ///
 /// Usually a client accepts a whole page at once. If it does not, the rest of the page is forgotten
 /// and read again later. So no entries wait in memory.
@@ -36,7 +36,7 @@ final class QueueSender implements Loop.Buffered {
   private final Loop loop;
   private final Outbound outbound;
   private final Outbox out;
-  private final ReadingTurns readingTurns;
+  private final QueueReadScheduler readingTurns;
   private final Window window;
   private final SendTimer timer;
   private final long aheadBytesMax;
@@ -59,7 +59,7 @@ final class QueueSender implements Loop.Buffered {
       Outbox out,
       Window window,
       SendTimer timer,
-      ReadingTurns readingTurns,
+      QueueReadScheduler readingTurns,
       BrokerSettings.Limits limits) {
     this.session = session;
     this.loop = session.loop();

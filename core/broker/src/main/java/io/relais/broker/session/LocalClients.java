@@ -11,9 +11,9 @@ import java.util.function.BooleanSupplier;
 /// Owner: none, immutable. Any thread.
 ///
 /// @param isDrained whether the node is draining and no message waits for its store
-public record LocalClients(Loop loop, Directory directory, BooleanSupplier isDrained)
+public record LocalClients(Loop loop, SessionRegistry directory, BooleanSupplier isDrained)
     implements Barrier.Duties {
-  public LocalClients(Loop loop, Directory directory, Store store) {
+  public LocalClients(Loop loop, SessionRegistry directory, Store store) {
     this(loop, directory, () -> store.isDraining() && !store.hasWaitingMessages());
   }
 

@@ -28,7 +28,7 @@ public record Services(
     RemoteNodes remote,
     AppliedMessages applied,
     Dispatchers dispatchers,
-    Directory directory,
+    SessionRegistry directory,
     Authentication authentication,
     Rates rates,
     ClientEvents events,

@@ -43,8 +43,8 @@ class ScramExchangeTest {
   private final State state = State.open(new HeapTables(), new NoEffects(), restored -> {});
   private final Passwords passwords = new Passwords("test-", 1);
   private final BuiltInUsers users = new BuiltInUsers(null, state.users(), passwords);
-  private MadeUpSalts salts =
-      new MadeUpSalts(
+  private DecoySalts salts =
+      new DecoySalts(
           state.documents(), command -> CompletableFuture.completedFuture(state.apply(command, 1)));
 
   ScramExchangeTest() {
@@ -210,7 +210,7 @@ class ScramExchangeTest {
     List<Command> commands = new ArrayList<>();
     var failing = new CompletableFuture<Outcome>();
     salts =
-        new MadeUpSalts(
+        new DecoySalts(
             state.documents(),
             command -> {
               commands.add(command);

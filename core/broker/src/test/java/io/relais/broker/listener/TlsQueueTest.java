@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TlsQueueTest {
-  private final Entrance entrance =
-      new Entrance(
+  private final ConnectionAcceptor entrance =
+      new ConnectionAcceptor(
           Options.of(Transport.TCP).settings(),
           new ListenerCounters(),
           new ManualClock(),
@@ -27,7 +27,7 @@ class TlsQueueTest {
 
   @Test
   void a_few_are_served_at_once_and_nobody_is_accepted_while_many_wait() {
-    for (int i = 0; i < TlsQueue.COMPUTING_MAX + Entrance.WAITING_MAX; i++) {
+    for (int i = 0; i < TlsQueue.COMPUTING_MAX + ConnectionAcceptor.WAITING_MAX; i++) {
       queue.add(client(i));
     }
     runLoop();

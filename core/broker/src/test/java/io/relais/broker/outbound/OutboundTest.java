@@ -223,7 +223,7 @@ class OutboundTest {
 
     for (int expected : new int[] {20, 20, 30}) {
       assertThat(client.received()).hasSize(expected);
-      node.pass(Pace.SILENCE_MILLIS);
+      node.pass(InFlightPacer.SILENCE_MILLIS);
       node.runTasks();
     }
   }
@@ -234,16 +234,16 @@ class OutboundTest {
     var client = connect(Properties.NONE);
     Subscription subscription = client.subscribe("t", 2);
     IntStream.range(0, 70).forEach(_ -> offer(subscription, "a", 2));
-    for (int packetId = 1; packetId <= Pace.LEAST; packetId++) {
+    for (int packetId = 1; packetId <= InFlightPacer.LEAST; packetId++) {
       client.outbound.acks().onPubrec(packetId, 0);
     }
 
-    for (int packetId = 1; packetId <= Pace.LEAST; packetId++) {
+    for (int packetId = 1; packetId <= InFlightPacer.LEAST; packetId++) {
       node.pass(40);
       client.outbound.acks().onPubcomp(packetId);
     }
 
-    assertThat(client.outbound.flow().inFlightMessages()).isBetween(1, Pace.LEAST);
+    assertThat(client.outbound.flow().inFlightMessages()).isBetween(1, InFlightPacer.LEAST);
   }
 
   @ParameterizedTest

@@ -8,8 +8,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.SharedPolicy;
 import io.relais.broker.count.Drops;
 import io.relais.broker.forwarding.RemoteNode;
-import io.relais.broker.loop.Inflow;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
@@ -136,7 +136,7 @@ class LoopTest {
 
   @Test
   void the_applier_waits_while_a_loop_is_far_behind() throws InterruptedException {
-    var inflow = new Inflow();
+    var inflow = new LoopBackpressure();
     var busy = new CompletableFuture<Boolean>();
     var thread = new DefaultEventLoop();
     Loop slow = loop(0, thread);

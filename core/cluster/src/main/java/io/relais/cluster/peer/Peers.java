@@ -141,7 +141,7 @@ public final class Peers implements PeerView, AutoCloseable {
   private final Transfers transfers = new Transfers(this);
   private final Set<Link> watched = ConcurrentHashMap.newKeySet(); // closed if they are stuck
   private final Map<String, Semaphore> wakes = new ConcurrentHashMap<>(); // for the checks
-  private final Guests guests = new Guests();
+  private final InboundConnections guests = new InboundConnections();
   private volatile Supplier<String> about = () -> "";
   private volatile boolean closed;
   private final Clock clock = Clock.SYSTEM; // as the timeouts of its sockets

@@ -9,7 +9,7 @@ import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.FairBudget;
 import io.relais.broker.access.Grant;
-import io.relais.broker.access.Guesses;
+import io.relais.broker.access.PasswordAttemptLimiter;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.RememberedPasswords;
 import io.relais.broker.access.Reply;
@@ -61,7 +61,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private final Workers workers;
   private final Thread prober;
   private final FairBudget waiting = new FairBudget(WAITING_MAX);
-  private final Guesses guesses = new Guesses();
+  private final PasswordAttemptLimiter guesses = new PasswordAttemptLimiter();
   private final RememberedPasswords remembered = new RememberedPasswords();
   private final Interval warnings = new Interval(Clock.SYSTEM, Duration.ofSeconds(10));
   private final AtomicBoolean isInDoubt = new AtomicBoolean(true);
@@ -81,7 +81,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
 
   /// Does not wait for the server.
   ///
-  /// @param wrongPasswordsMax see [Guesses]; 0: unlimited
+  /// @param wrongPasswordsMax see [PasswordAttemptLimiter]; 0: unlimited
   public static DirectorySource start(
       Directory directory, Passwords passwords, int wrongPasswordsMax) {
     var source = new DirectorySource(directory, passwords, wrongPasswordsMax);
@@ -298,9 +298,10 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       who = guesses.digest(withoutSpelling(username), address);
       guess = guesses.digest(password);
       long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-      Guesses.Verdict verdict = guesses.begin(who, address, guess, wrongPasswordsMax, nowMillis);
-      isGuessing = verdict == Guesses.Verdict.CHECK;
-      return verdict != Guesses.Verdict.TOO_MANY;
+      PasswordAttemptLimiter.Verdict verdict =
+          guesses.begin(who, address, guess, wrongPasswordsMax, nowMillis);
+      isGuessing = verdict == PasswordAttemptLimiter.Verdict.CHECK;
+      return verdict != PasswordAttemptLimiter.Verdict.TOO_MANY;
     }
 
     /// A server may take all spellings for the same user, so they share one limit.

@@ -69,7 +69,7 @@ public enum Packing {
       all.add(new UserProperty(Envelope.TOPIC, message.topic()));
     }
     String via =
-        requireNonNullElse(origin.clientId(), "").startsWith(Inlet.PUBLISHER_PREFIX)
+        requireNonNullElse(origin.clientId(), "").startsWith(SourcePublisher.PUBLISHER_PREFIX)
             ? via(message)
             : "";
     if (!via.isEmpty()) {
@@ -85,7 +85,7 @@ public enum Packing {
   private static String via(Message message) {
     String all =
         message.userProperties().stream()
-            .filter(one -> Inlet.TRAIL.contains(one.name()))
+            .filter(one -> SourcePublisher.TRAIL.contains(one.name()))
             .map(UserProperty::value)
             .collect(Collectors.joining(" "));
     return all.substring(0, Math.min(all.length(), VIA_CHARS_MAX));

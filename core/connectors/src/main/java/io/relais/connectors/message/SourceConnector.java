@@ -10,8 +10,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [Source], and publishes its records through an [Inlet].
-public record SourceConnector(String type, Source.Settings settings, Inlet inlet)
+/// Runs a [Source], and publishes its records through an [SourcePublisher].
+public record SourceConnector(String type, Source.Settings settings, SourcePublisher inlet)
     implements Connector {
   @Override
   public String address() {
@@ -33,7 +33,7 @@ public record SourceConnector(String type, Source.Settings settings, Inlet inlet
     }
   }
 
-  private record Context(ConnectorThread thread, Inlet inlet, SourcePosition saved)
+  private record Context(ConnectorThread thread, SourcePublisher inlet, SourcePosition saved)
       implements Source.Context {
     @Override
     public String name() {

@@ -2,8 +2,8 @@ package io.relais.server.config;
 
 import io.relais.connectors.Connector;
 import io.relais.connectors.kafka.Kafka;
-import io.relais.connectors.message.Inlet;
 import io.relais.connectors.message.SourceConnector;
+import io.relais.connectors.message.SourcePublisher;
 import io.relais.spi.Source;
 import io.relais.spi.toolkit.Template;
 import java.time.Duration;
@@ -68,6 +68,7 @@ public interface SourceConfiguration {
 
   /// @param name unused, because a source learns its name when it runs
   default Connector connector(String name) {
-    return new SourceConnector(type(), settings(), new Inlet(new Template(to()), qos(), retain()));
+    return new SourceConnector(
+        type(), settings(), new SourcePublisher(new Template(to()), qos(), retain()));
   }
 }

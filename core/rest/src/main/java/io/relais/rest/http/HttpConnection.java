@@ -37,7 +37,7 @@ final class HttpConnection implements Runnable {
 
   private final WebServer server;
   private final Socket socket;
-  private final Places places;
+  private final ConnectionSlots places;
   private final String address;
   private Socket stream;
   private InputStream in = InputStream.nullInputStream();
@@ -50,7 +50,7 @@ final class HttpConnection implements Runnable {
   private volatile @Nullable Reason late;
 
   /// @param address the address block whose limits apply
-  HttpConnection(WebServer server, Socket socket, Places places, String address) {
+  HttpConnection(WebServer server, Socket socket, ConnectionSlots places, String address) {
     this.server = server;
     this.socket = socket;
     this.stream = socket;
@@ -67,7 +67,7 @@ final class HttpConnection implements Runnable {
     return socket;
   }
 
-  Places places() {
+  ConnectionSlots places() {
     return places;
   }
 
@@ -96,7 +96,7 @@ final class HttpConnection implements Runnable {
     await(REQUEST_SECONDS, Reason.TIME);
     stream = server.secured(socket);
     in = stream.getInputStream();
-    out = new BufferedOutputStream(new Patient(stream.getOutputStream()));
+    out = new BufferedOutputStream(new DeadlineOutputStream(stream.getOutputStream()));
     boolean more = true;
     while (more) {
       more = serve();
@@ -268,10 +268,10 @@ final class HttpConnection implements Runnable {
 
   /// Gives the client time for each part of the answer. So a long answer is possible if the client
   /// keeps reading.
-  private final class Patient extends OutputStream {
+  private final class DeadlineOutputStream extends OutputStream {
     private final OutputStream to;
 
-    Patient(OutputStream to) {
+    DeadlineOutputStream(OutputStream to) {
       this.to = to;
     }
 

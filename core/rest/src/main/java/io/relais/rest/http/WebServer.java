@@ -43,8 +43,8 @@ public final class WebServer implements AutoCloseable {
   private final @Nullable ServerTls tls;
   private final Refusals refusals;
   private final ByteBudget budget = new ByteBudget(LARGE_BYTES_MAX);
-  private final Places here = new Places(CONNECTIONS_MAX, Integer.MAX_VALUE);
-  private final Places elsewhere = new Places(CONNECTIONS_MAX, OF_ADDRESS_MAX);
+  private final ConnectionSlots here = new ConnectionSlots(CONNECTIONS_MAX, Integer.MAX_VALUE);
+  private final ConnectionSlots elsewhere = new ConnectionSlots(CONNECTIONS_MAX, OF_ADDRESS_MAX);
   private final ExecutorService connections = Threads.onePerTask();
   private volatile Handler handler;
 
@@ -108,9 +108,9 @@ public final class WebServer implements AutoCloseable {
   }
 
   private void admit(Socket peer) {
-    Places places = Loopback.isAddress(peer.getRemoteSocketAddress()) ? here : elsewhere;
+    ConnectionSlots places = Loopback.isAddress(peer.getRemoteSocketAddress()) ? here : elsewhere;
     var connection = new HttpConnection(this, peer, places, AddressBlock.of(peer.getInetAddress()));
-    Places.Leaving leaving = places.enter(connection);
+    ConnectionSlots.Leaving leaving = places.enter(connection);
     if (leaving != null) {
       refusals.count(leaving.reason());
       leaving.connection().abort();
@@ -123,7 +123,7 @@ public final class WebServer implements AutoCloseable {
 
   /// Closes connections whose clients are too slow.
   void endLate(long now) {
-    for (Places places : List.of(here, elsewhere)) {
+    for (ConnectionSlots places : List.of(here, elsewhere)) {
       places.all().forEach(connection -> connection.endIfLate(now));
     }
   }

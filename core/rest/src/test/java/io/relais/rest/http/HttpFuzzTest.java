@@ -46,7 +46,7 @@ class HttpFuzzTest implements FuzzTarget {
     var requests = new StringBuilder();
     var client = new Client(pieces);
     try (var server = new WebServer(null, new Refusals(), exchange -> answer(exchange, requests))) {
-      new HttpConnection(server, client, new Places(1, 1), "client").serveAll();
+      new HttpConnection(server, client, new ConnectionSlots(1, 1), "client").serveAll();
     }
     return requests + client.answers.toString(ISO_8859_1).replaceAll("Date: .*", "");
   }

@@ -47,14 +47,16 @@ class LogLineTest {
     assertThat(root.getAppender("stderr")).isNotNull();
 
     follow("log.level=warn", "log.levels.mqtt=debug");
-    assertThat(LoggerFactory.getLogger("io.relais.broker.connection.Opening").isDebugEnabled())
+    assertThat(
+            LoggerFactory.getLogger("io.relais.broker.connection.ConnectHandler").isDebugEnabled())
         .isTrue();
     assertThat(LoggerFactory.getLogger("io.relais.broker.access.Passwords").isInfoEnabled())
         .isFalse();
 
     assertThat(root.getLevel()).isEqualTo(Level.WARN);
     follow();
-    assertThat(LoggerFactory.getLogger("io.relais.broker.connection.Opening").isDebugEnabled())
+    assertThat(
+            LoggerFactory.getLogger("io.relais.broker.connection.ConnectHandler").isDebugEnabled())
         .isFalse();
     assertThat(root.getLevel()).isEqualTo(Level.INFO);
   }

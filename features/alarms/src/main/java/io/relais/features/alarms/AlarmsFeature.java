@@ -75,7 +75,7 @@ public final class AlarmsFeature implements Feature {
 
     DocumentStore documents = context.documents();
     channels = new Channels(documents, context.secrets());
-    var messenger = Messenger.forAlarms(context.taps());
+    var messenger = NotificationSender.forAlarms(context.taps());
     queue = new NotificationQueue(documents, context.clock(), messenger::send, this::send);
     incidents = new Incidents(documents, context.clock());
     notifier = new Notifier(documents, conditions, channels, incidents, queue);
@@ -84,7 +84,11 @@ public final class AlarmsFeature implements Feature {
     context.routes(new AlarmCalls(alarms, log, incidents, api.audit(), api.questions())::addTo);
     context.routes(
         new ChannelCalls(
-                store, Messenger.forTrials(context.taps()), channels, notifier, api.audit())
+                store,
+                NotificationSender.forTrials(context.taps()),
+                channels,
+                notifier,
+                api.audit())
             ::addTo);
     context.alarms(List.of(CHANNEL_FAILING), this::failingChannels);
     var limits = new LimitWatch(context.clock());

@@ -19,7 +19,11 @@ import java.util.NavigableMap;
 
 /// API calls for the channels that tell people about alarms.
 record ChannelCalls(
-    Store store, Messenger messenger, Channels channels, Notifier notifier, AuditLog audit) {
+    Store store,
+    NotificationSender messenger,
+    Channels channels,
+    Notifier notifier,
+    AuditLog audit) {
   private static final String CHANNEL = "/api/v1/channels/{name}";
 
   void addTo(Operations operations) {
@@ -88,7 +92,10 @@ record ChannelCalls(
           messenger.send(
               channel,
               new Notification(
-                  "Relais", Notification.Priority.NORMAL, Sentences.of(channel).trial(), null));
+                  "Relais",
+                  Notification.Priority.NORMAL,
+                  AlarmFormatter.of(channel).trial(),
+                  null));
       return new Channel.Trial(partial == null ? null : partial.why());
     } catch (IOException e) {
       return new Channel.Trial(e.getMessage());

@@ -71,12 +71,12 @@ final class ChannelDelivery {
   private final DeliveryMachine machine;
   private final TokenBucket rate;
   private final NavigableMap<Long, Item> numbered = new TreeMap<>();
-  private final Sentences words;
+  private final AlarmFormatter words;
   private boolean hasRefusal; // among the numbered. Later sentences show whose fault it is
   private long end;
   private int itemsMax = Integer.MAX_VALUE; // of the next message
 
-  ChannelDelivery(Clock clock, Sentences words) {
+  ChannelDelivery(Clock clock, AlarmFormatter words) {
     this.words = words;
     machine =
         new DeliveryMachine(clock, ChannelDelivery::backoff, PROBE_PAUSE, new SplittableRandom());

@@ -216,7 +216,7 @@ final class Channels {
     String link = given.dashboardUrl();
     check
         .require(
-            given.language() == null || Sentences.LANGUAGES.containsKey(given.language()),
+            given.language() == null || AlarmFormatter.LANGUAGES.containsKey(given.language()),
             "language",
             "must be en, es or fr")
         .require(

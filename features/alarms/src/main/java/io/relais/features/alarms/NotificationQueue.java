@@ -71,7 +71,7 @@ final class NotificationQueue {
     }
   }
 
-  /// See [Messenger#send].
+  /// See [NotificationSender#send].
   interface Sender {
     Notification.@Nullable Partial send(Channel channel, Notification message)
         throws IOException, InterruptedException;
@@ -98,7 +98,7 @@ final class NotificationQueue {
 
     Line(String name, @Nullable Channel channel) {
       this.name = name;
-      this.delivery = new ChannelDelivery(clock, Sentences.of(channel));
+      this.delivery = new ChannelDelivery(clock, AlarmFormatter.of(channel));
       this.channel = channel;
     }
   }

@@ -54,7 +54,7 @@ final class Notifier implements Worker.Task {
   /// Keeps a short alarm until the thread has seen it.
   private final Map<String, Active> unseen = new ConcurrentHashMap<>();
 
-  private final Returns returns = new Returns();
+  private final AlarmFlapDetector returns = new AlarmFlapDetector();
   private final Map<String, Long> absentSince = new HashMap<>();
 
   private volatile Set<String> activeKeys = Set.of();
@@ -150,7 +150,7 @@ final class Notifier implements Worker.Task {
             key,
             notice.title,
             isUrgent ? Priority.HIGH : Priority.NORMAL,
-            sentence(key, active.alarm, notice, Sentences.of(all.get(channel))));
+            sentence(key, active.alarm, notice, AlarmFormatter.of(all.get(channel))));
       }
     }
     // The title of an alarm about Relais names the node that raised it first.
@@ -161,7 +161,7 @@ final class Notifier implements Worker.Task {
     }
   }
 
-  private String sentence(String key, Alarm alarm, Notice notice, Sentences words) {
+  private String sentence(String key, Alarm alarm, Notice notice, AlarmFormatter words) {
     String finding = notice.watch == null ? alarm.message() : words.finding(alarm, notice.watch);
     boolean isReturning = returns.pause(key, store.logTimeMillis()).isPositive();
     return notice.title + ": " + finding + (isReturning ? " (" + words.returning() + ")" : "");
@@ -174,7 +174,7 @@ final class Notifier implements Worker.Task {
               .filter(channel -> Boolean.TRUE.equals(channel.getValue().nodeAlarms()))
               .map(Map.Entry::getKey)
               .toList();
-      return new Notice(wanted, Sentences.title(alarm), null);
+      return new Notice(wanted, AlarmFormatter.title(alarm), null);
     }
     ValueConditions.Condition condition =
         find(origin).orElse(new ValueConditions.Condition(List.of(), null));
@@ -209,7 +209,7 @@ final class Notifier implements Worker.Task {
             channel,
             key,
             incident.title(),
-            incident.title() + ": " + Sentences.of(all.get(channel)).normal(),
+            incident.title() + ": " + AlarmFormatter.of(all.get(channel)).normal(),
             pause);
       }
       returns.onEnded(key, store.logTimeMillis());

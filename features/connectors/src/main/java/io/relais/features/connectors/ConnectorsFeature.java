@@ -3,8 +3,8 @@ package io.relais.features.connectors;
 import io.relais.connectors.Connector;
 import io.relais.connectors.ConnectorStatus;
 import io.relais.connectors.Connectors;
-import io.relais.connectors.message.Inlet;
 import io.relais.connectors.message.SourceConnector;
+import io.relais.connectors.message.SourcePublisher;
 import io.relais.node.Feature;
 import io.relais.node.FeatureContext;
 import io.relais.node.FeatureContext.Stage;
@@ -116,7 +116,7 @@ public final class ConnectorsFeature implements Feature, EntryTester {
   }
 
   private static Connector source(SourceSection source, RunningPlugins plugins) {
-    var inlet = new Inlet(new Template(source.to()), source.qos(), source.retain());
+    var inlet = new SourcePublisher(new Template(source.to()), source.qos(), source.retain());
     return new SourceConnector(source.type(), plugins.guarded(source.settings()), inlet);
   }
 }

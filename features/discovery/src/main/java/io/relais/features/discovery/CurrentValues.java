@@ -40,7 +40,10 @@ final class CurrentValues {
   /// @param value null: it is unknown
   /// @param heard null: no message has said anything
   record Reading(
-      @Nullable JsonNode value, @Nullable String problem, String topic, @Nullable Heard heard) {
+      @Nullable JsonNode value,
+      @Nullable String problem,
+      String topic,
+      @Nullable LastMessage heard) {
     long millis() {
       return heard == null ? 0 : heard.millis();
     }
@@ -60,16 +63,16 @@ final class CurrentValues {
     this.messages = messages;
   }
 
-  @Nullable Heard newest(Stream<String> topics) {
+  @Nullable LastMessage newest(Stream<String> topics) {
     return topics
         .map(messages::get)
         .filter(Objects::nonNull)
-        .max(Comparator.comparingLong(Heard::millis))
+        .max(Comparator.comparingLong(LastMessage::millis))
         .orElse(null);
   }
 
   /// Whether a result of this look has come from this message.
-  boolean hasNeeded(Heard heard) {
+  boolean hasNeeded(LastMessage heard) {
     return needed.contains(heard.payload());
   }
 
@@ -102,7 +105,7 @@ final class CurrentValues {
     }
   }
 
-  private String render(Template template, Heard heard) throws Unreadable {
+  private String render(Template template, LastMessage heard) throws Unreadable {
     TemplateInput input = inputs.get(heard.payload());
     if (input == null) {
       input = TemplateInput.of(heard.payload(), heard.millis());
@@ -111,8 +114,8 @@ final class CurrentValues {
     return input.render(template);
   }
 
-  private List<Heard> heard(ValueSource source) {
-    Heard last = messages.get(source.topic());
+  private List<LastMessage> heard(ValueSource source) {
+    LastMessage last = messages.get(source.topic());
     return last == null ? List.of() : last.all();
   }
 
@@ -138,7 +141,7 @@ final class CurrentValues {
 
   private Reading of(Entity entity, ValueSource source) {
     String problem = null;
-    for (Heard heard : heard(source)) {
+    for (LastMessage heard : heard(source)) {
       try {
         String text = render(template(source), heard);
         List<String> states = entity.offAndOn();
@@ -220,7 +223,7 @@ final class CurrentValues {
     String where = "The availability topic " + Entity.label(signal.source().topic());
     try {
       Template template = template(signal.source());
-      for (Heard heard : heard(signal.source())) {
+      for (LastMessage heard : heard(signal.source())) {
         String text = render(template, heard);
         // Only a JSON object can be about something else.
         if (!text.isEmpty() || !heard.text().startsWith("{")) {

@@ -22,7 +22,7 @@ final class DeviceAlarms {
   /// Zigbee2MQTT withdraws a renamed device and announces it again a few seconds later.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
-  record Withdrawal(Announced device, String name, long millis, long logTimeMillis) {}
+  record Withdrawal(DeviceAnnouncement device, String name, long millis, long logTimeMillis) {}
 
   private final DocumentStore store;
   private final Discovery discovery;
@@ -30,7 +30,7 @@ final class DeviceAlarms {
   private final Clock clock;
   private final EndedAlarms ended;
   private final Map<String, Withdrawal> withdrawals = new ConcurrentHashMap<>(); // by device ID
-  private volatile Map<String, Announced> known = Map.of();
+  private volatile Map<String, DeviceAnnouncement> known = Map.of();
 
   DeviceAlarms(DocumentStore store, Discovery discovery, DeviceChoices choices, Clock clock) {
     this.clock = clock;
@@ -41,11 +41,11 @@ final class DeviceAlarms {
   }
 
   /// Notes the names of devices that are about to be removed, before these names are forgotten.
-  List<Withdrawal> withdrawalsOf(List<Announced> devices) {
+  List<Withdrawal> withdrawalsOf(List<DeviceAnnouncement> devices) {
     return devices.stream().map(this::withdrawalOf).toList();
   }
 
-  private Withdrawal withdrawalOf(Announced device) {
+  private Withdrawal withdrawalOf(DeviceAnnouncement device) {
     return new Withdrawal(device, choices.name(device), clock.millis(), store.logTimeMillis());
   }
 
@@ -70,8 +70,8 @@ final class DeviceAlarms {
   /// @return whether a withdrawal still waits for its grace period
   boolean step() {
     long now = store.logTimeMillis();
-    Map<String, Announced> current = discovery.inventory().devices();
-    for (Announced device : known.values()) {
+    Map<String, DeviceAnnouncement> current = discovery.inventory().devices();
+    for (DeviceAnnouncement device : known.values()) {
       // A device also leaves the inventory if it is ignored, or if its discovery messages expire.
       if (!current.containsKey(device.id())
           && device.configs().stream().anyMatch(discovery.messages::isEmptied)) {
@@ -103,7 +103,7 @@ final class DeviceAlarms {
   }
 
   /// Being in the inventory is not enough, because the removal may not have reached this node yet.
-  private boolean isAnnouncedAfter(@Nullable Announced device, Ending ending) {
+  private boolean isAnnouncedAfter(@Nullable DeviceAnnouncement device, Ending ending) {
     return device != null
         && device.configs().stream()
             .map(discovery.messages::get)
@@ -112,20 +112,21 @@ final class DeviceAlarms {
   }
 
   /// A device that is announced, or was until a moment ago.
-  @Nullable Announced lastAnnouncement(String deviceId) {
-    Announced device = discovery.inventory().devices().getOrDefault(deviceId, known.get(deviceId));
+  @Nullable DeviceAnnouncement lastAnnouncement(String deviceId) {
+    DeviceAnnouncement device =
+        discovery.inventory().devices().getOrDefault(deviceId, known.get(deviceId));
     Withdrawal withdrawal = withdrawals.get(deviceId);
     return device == null && withdrawal != null ? withdrawal.device : device;
   }
 
   /// The name of a device that is announced or was removed; null if the device is unknown.
   @Nullable String lastName(String deviceId) {
-    Announced device = discovery.inventory().devices().get(deviceId);
+    DeviceAnnouncement device = discovery.inventory().devices().get(deviceId);
     Ending ending = device == null ? ended.of(deviceId) : null;
     if (ending != null) {
       return ending.name();
     }
-    Announced last = lastAnnouncement(deviceId);
+    DeviceAnnouncement last = lastAnnouncement(deviceId);
     return last == null ? null : choices.name(last);
   }
 

@@ -52,7 +52,7 @@ final class DeviceChoices {
     automatic = new DocumentCollection<>(store, "discovery-automatic", Boolean.class);
   }
 
-  Choice of(Announced device) {
+  Choice of(DeviceAnnouncement device) {
     return requireNonNullElse(devices.get(device.id()), new Choice("", null, false, Map.of()));
   }
 
@@ -61,16 +61,16 @@ final class DeviceChoices {
     return devices.ids().contains(deviceId);
   }
 
-  String name(Announced device) {
+  String name(DeviceAnnouncement device) {
     String chosen = of(device).name;
     return chosen.isEmpty() ? device.name() : chosen;
   }
 
-  String room(Announced device) {
+  String room(DeviceAnnouncement device) {
     return requireNonNullElse(of(device).room, device.room());
   }
 
-  synchronized void change(Announced device, DeviceChange change) {
+  synchronized void change(DeviceAnnouncement device, DeviceChange change) {
     Choice before = of(device);
     devices.put(
         device.id(),
@@ -88,7 +88,7 @@ final class DeviceChoices {
     return text.strip();
   }
 
-  synchronized void confirm(Announced device, Entity entity, String fingerprint) {
+  synchronized void confirm(DeviceAnnouncement device, Entity entity, String fingerprint) {
     Choice before = of(device);
     Map<String, String> confirmed = new TreeMap<>(before.confirmed);
     confirmed.keySet().retainAll(device.entities().stream().map(Entity::id).toList());
@@ -154,7 +154,7 @@ final class DeviceChoices {
   }
 
   /// Notes that a new rule is that of a device, and forgets the rules that are deleted.
-  void own(String rule, Announced device, boolean isAutomatic) {
+  void own(String rule, DeviceAnnouncement device, boolean isAutomatic) {
     Set<String> names = dataRules.get().stream().map(Rule::name).collect(Collectors.toSet());
     for (DocumentCollection<?> one : List.of(owners, automatic)) {
       one.dropAll(

@@ -40,7 +40,7 @@ final class DeviceControls {
     this.clock = clock;
   }
 
-  DeviceControl of(Announced device, Entity entity) throws Unreadable {
+  DeviceControl of(DeviceAnnouncement device, Entity entity) throws Unreadable {
     String fingerprint = BearerTokens.hash(Json.MAPPER.writeValueAsString(entity.commands()));
     return new DeviceControl(
         sent(entity.commands(), EXAMPLE_LEVEL),
@@ -71,7 +71,9 @@ final class DeviceControls {
 
   /// @param audit hears of the messages before they leave
   List<DeviceControl.Sent> send(
-      Announced device, DeviceControl.Request request, Consumer<List<DeviceControl.Sent>> audit) {
+      DeviceAnnouncement device,
+      DeviceControl.Request request,
+      Consumer<List<DeviceControl.Sent>> audit) {
     Entity entity =
         device.entities().stream()
             .filter(one -> one.id().equals(request.entity()) && !one.commands().isEmpty())

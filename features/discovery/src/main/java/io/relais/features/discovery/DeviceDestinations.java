@@ -74,7 +74,7 @@ record DeviceDestinations(
   }
 
   /// Adds sinks to the rules of one device.
-  void add(@Nullable Call call, Announced device, List<String> sinks) {
+  void add(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     DeviceRules rules = choices.rules();
     List<Rule> own = rules.exclusive(device.id());
     if (own.isEmpty()) {
@@ -107,7 +107,7 @@ record DeviceDestinations(
         destinations.put(rule, to);
         // New tags would start new series in the sinks that a rule already sends to.
         if (rule.to().equals(List.of(Rule.HISTORY))) {
-          Announced device = ownerOf(rule.name(), rules);
+          DeviceAnnouncement device = ownerOf(rule.name(), rules);
           newTags.put(rule.name(), device == null ? Map.of() : tags(device));
         }
       }
@@ -141,7 +141,7 @@ record DeviceDestinations(
         .sinkTags()
         .forEach(
             (rule, stored) -> {
-              Announced device = ownerOf(rule, rules);
+              DeviceAnnouncement device = ownerOf(rule, rules);
               if (device != null && !stored.equals(tags(device))) {
                 outdated.put(rule, tags(device));
               }
@@ -149,12 +149,12 @@ record DeviceDestinations(
     editor.setSinkTags(outdated);
   }
 
-  private @Nullable Announced ownerOf(String rule, DeviceRules rules) {
+  private @Nullable DeviceAnnouncement ownerOf(String rule, DeviceRules rules) {
     String deviceId = rules.owner(rule);
     return deviceId == null ? null : discovery.inventory().devices().get(deviceId);
   }
 
-  Map<String, String> tags(Announced device) {
+  Map<String, String> tags(DeviceAnnouncement device) {
     String name = choices.name(device);
     String room = choices.room(device);
     return room.isEmpty() ? Map.of("device", name) : Map.of("device", name, "room", room);

@@ -68,7 +68,7 @@ final class DeviceHistory implements Worker.Task {
   }
 
   /// @param sinks are added to the destinations of the device's rules
-  synchronized void keep(@Nullable Call call, Announced device, List<String> sinks) {
+  synchronized void keep(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     destinations.check("sink", sinks);
     put(call, device, plan(choices.rules(), device, unused -> true), sinks, false);
     discovery.onChosen(false);
@@ -113,7 +113,7 @@ final class DeviceHistory implements Worker.Task {
     DeviceRules rules = choices.rules();
     String failure = null;
     int begun = 0;
-    for (Announced device : discovery.inventory().devices().values()) {
+    for (DeviceAnnouncement device : discovery.inventory().devices().values()) {
       List<RulePlan.Wanted> missing =
           begun == DEVICES_A_STEP || choices.of(device).hidden()
               ? List.of()
@@ -135,7 +135,7 @@ final class DeviceHistory implements Worker.Task {
   }
 
   private List<RulePlan.Wanted> plan(
-      DeviceRules rules, Announced device, Predicate<Entity> isWanted) {
+      DeviceRules rules, DeviceAnnouncement device, Predicate<Entity> isWanted) {
     var values = new CurrentValues(discovery.messages);
     return new RulePlan(
             rules,
@@ -147,7 +147,7 @@ final class DeviceHistory implements Worker.Task {
 
   private void put(
       @Nullable Call call,
-      Announced device,
+      DeviceAnnouncement device,
       List<RulePlan.Wanted> rules,
       List<String> sinks,
       boolean isAutomatic) {
@@ -173,7 +173,7 @@ final class DeviceHistory implements Worker.Task {
         topics.add(topic);
       }
     }
-    List<Map.Entry<String, Heard>> found = new ArrayList<>();
+    List<Map.Entry<String, LastMessage>> found = new ArrayList<>();
     for (String topic : topics) {
       Stream.ofNullable(discovery.messages.get(topic))
           .flatMap(last -> last.all().reversed().stream())
@@ -187,7 +187,7 @@ final class DeviceHistory implements Worker.Task {
   }
 
   /// Deletes the rules of these devices, unless a person has asked for them or uses them.
-  synchronized void end(List<Announced> devices) {
+  synchronized void end(List<DeviceAnnouncement> devices) {
     Set<String> used = choices.selection().used();
     DeviceRules rules = choices.rules();
     List<String> unusedRules =

@@ -63,28 +63,28 @@ final class DeviceOwnership implements Worker.Task {
     }
   }
 
-  Belongings belongings() {
-    return new Belongings(discovery.inventory(), choices, alarms, tiles, editor);
+  DeviceResourceFinder belongings() {
+    return new DeviceResourceFinder(discovery.inventory(), choices, alarms, tiles, editor);
   }
 
   /// Renames, moves or hides a device. Its tiles and the tags of its sinks follow.
-  synchronized void change(Announced device, DeviceChange change) {
+  synchronized void change(DeviceAnnouncement device, DeviceChange change) {
     DeviceTiles.Label before = label(device);
     choices.change(device, change);
     DeviceTiles.Label after = label(device);
     if (!after.equals(before)) {
-      Belongings belongings = belongings();
+      DeviceResourceFinder belongings = belongings();
       tiles.relabel(tile -> device.id().equals(belongings.ownerOf(tile)), before, after);
       destinations.updateTags();
     }
   }
 
-  private DeviceTiles.Label label(Announced device) {
+  private DeviceTiles.Label label(DeviceAnnouncement device) {
     return new DeviceTiles.Label(choices.name(device), choices.room(device));
   }
 
   void removeTiles(String deviceId) {
-    Belongings belongings = belongings();
+    DeviceResourceFinder belongings = belongings();
     tiles.remove(tile -> deviceId.equals(belongings.ownerOf(tile)));
   }
 

@@ -47,7 +47,7 @@ final class DeviceRules {
     return owners.get(rule);
   }
 
-  List<Rule> own(Announced device) {
+  List<Rule> own(DeviceAnnouncement device) {
     return byOwner.getOrDefault(device.id(), List.of());
   }
 
@@ -75,7 +75,7 @@ final class DeviceRules {
   }
 
   /// @return null if no rule stores it
-  @Nullable Found find(Announced device, Entity entity) {
+  @Nullable Found find(DeviceAnnouncement device, Entity entity) {
     for (String owner : entity.sources().isEmpty() ? List.<String>of() : List.of(device.id(), "")) {
       for (Known one : known(owner)) {
         Rule.Mapping field = one.filter.matches(entity.topic()) ? current(one, entity) : null;
@@ -144,7 +144,7 @@ final class DeviceRules {
   }
 
   /// Whether a rule reads none of its topics, as after it got another name.
-  static boolean isDetached(Rule rule, Announced device) {
+  static boolean isDetached(Rule rule, DeviceAnnouncement device) {
     Set<String> topics = device.stateTopics().collect(Collectors.toSet());
     return rule.fields().stream()
             .noneMatch(one -> one.template() != null && topics.contains(one.from()))
@@ -175,7 +175,7 @@ final class DeviceRules {
 
   /// The recorded measurements and the fields with an alarm that it no longer announces, as after a
   /// start without a probe.
-  List<String> lost(Announced device, Set<StoredField> announced) {
+  List<String> lost(DeviceAnnouncement device, Set<StoredField> announced) {
     Set<ValueSource> sources =
         device.entities().stream()
             .flatMap(one -> one.sources().stream())

@@ -24,19 +24,19 @@ final class DeviceSeries {
 
   /// The IDs of the devices that write to a series, by field.
   private record Writers(Map<String, Set<String>> byField) {
-    boolean hasOthers(String field, Announced device) {
+    boolean hasOthers(String field, DeviceAnnouncement device) {
       Set<String> ids = byField.getOrDefault(field, Set.of());
       return ids.size() > (ids.contains(device.id()) ? 1 : 0);
     }
   }
 
   private final DeviceRules rules;
-  private final Collection<Announced> announced;
+  private final Collection<DeviceAnnouncement> announced;
   private final List<SharedRule> shared;
   private final Map<String, Map<Map<String, String>, Writers>> writersByRule = new HashMap<>();
 
   /// @param announced the devices whose alarms must go on
-  DeviceSeries(DeviceRules rules, Collection<Announced> announced) {
+  DeviceSeries(DeviceRules rules, Collection<DeviceAnnouncement> announced) {
     this.rules = rules;
     this.announced = announced;
     shared =
@@ -46,7 +46,7 @@ final class DeviceSeries {
             .toList();
   }
 
-  List<Selector> of(Announced device) {
+  List<Selector> of(DeviceAnnouncement device) {
     List<Selector> found = new ArrayList<>();
     rules
         .exclusive(device.id())
@@ -90,7 +90,7 @@ final class DeviceSeries {
 
   private Map<Map<String, String>, Writers> findWriters(SharedRule sharedRule) {
     Map<Map<String, String>, Writers> bySeries = new HashMap<>();
-    for (Announced device : announced) {
+    for (DeviceAnnouncement device : announced) {
       fieldsBySeries(sharedRule, device)
           .forEach(
               (tags, fields) -> {
@@ -109,7 +109,7 @@ final class DeviceSeries {
 
   /// The fields that a rule stores for a device, by the tags that its topics give.
   private static Map<Map<String, String>, Set<String>> fieldsBySeries(
-      SharedRule sharedRule, Announced device) {
+      SharedRule sharedRule, DeviceAnnouncement device) {
     Map<Map<String, String>, Set<String>> found = new HashMap<>();
     for (Entity entity : device.entities()) {
       for (ValueSource source : entity.sources()) {

@@ -72,9 +72,10 @@ final class DeviceStates {
     startMillis = logTimeMillis.getAsLong();
   }
 
-  OfDevice of(Announced device, CurrentValues values) {
+  OfDevice of(DeviceAnnouncement device, CurrentValues values) {
     long seen = millis(values.newest(device.stateTopics()));
-    Heard any = values.newest(Stream.concat(device.followedTopics(), device.configs().stream()));
+    LastMessage any =
+        values.newest(Stream.concat(device.followedTopics(), device.configs().stream()));
     String client = any == null ? null : any.clientId();
     boolean isConnected = client != null && connected.test(client);
     CurrentValues.Verdict reported =
@@ -120,7 +121,7 @@ final class DeviceStates {
   }
 
   /// A gateway that is online says nothing about the devices behind it.
-  private boolean reportsItself(Announced device, CurrentValues values) {
+  private boolean reportsItself(DeviceAnnouncement device, CurrentValues values) {
     Map<String, Long> users = discovery.inventory().topics();
     Stream<String> own =
         device
@@ -132,7 +133,7 @@ final class DeviceStates {
     return device.entities().isEmpty() || values.newest(own) != null;
   }
 
-  private boolean hasExpired(Announced device, CurrentValues values) {
+  private boolean hasExpired(DeviceAnnouncement device, CurrentValues values) {
     List<Entity> heard =
         device.entities().stream().filter(one -> heardMillis(one, values) != 0).toList();
     return !heard.isEmpty() && heard.stream().allMatch(one -> hasExpired(one, values));
@@ -186,7 +187,7 @@ final class DeviceStates {
 
   /// Whether any battery of a device says that it is low, or has little charge left. A voltage says
   /// neither without the type of the battery.
-  static boolean hasLowBattery(Announced device, CurrentValues values) {
+  static boolean hasLowBattery(DeviceAnnouncement device, CurrentValues values) {
     for (Entity entity : device.entities()) {
       JsonNode value =
           BATTERY.matcher(entity.deviceClass()).matches() ? values.of(entity).value() : null;
@@ -235,7 +236,7 @@ final class DeviceStates {
     return millis != 0 && limit > 0 && logTimeMillis.getAsLong() - millis <= limit;
   }
 
-  private static long millis(@Nullable Heard heard) {
+  private static long millis(@Nullable LastMessage heard) {
     return heard == null ? 0 : heard.millis();
   }
 }

@@ -40,8 +40,8 @@ record DeviceViews(
   static final String PUBLISH = "publish:write";
 
   /// @param caller null: it gets neither values nor controls
-  Look look(@Nullable Caller caller) {
-    return new Look(caller);
+  RequestView look(@Nullable Caller caller) {
+    return new RequestView(caller);
   }
 
   /// What all tiles of a device share.
@@ -52,7 +52,7 @@ record DeviceViews(
       String name, Availability availability, boolean hasAlert, boolean isBatteryLow) {}
 
   /// Owner: one call of the API.
-  final class Look implements TileDevices {
+  final class RequestView implements TileDevices {
     private final boolean withValues;
     private final boolean withControls;
     private final DeviceRules rules = choices.rules();
@@ -61,12 +61,12 @@ record DeviceViews(
     private final Map<String, List<Alarm.Watch>> alarms =
         watches.get().stream().collect(Collectors.groupingBy(one -> one.series().measurement()));
 
-    private Look(@Nullable Caller caller) {
+    private RequestView(@Nullable Caller caller) {
       withValues = caller != null && caller.maySee(Caller.PAYLOADS);
       withControls = caller != null && caller.maySee(PUBLISH);
     }
 
-    DiscoveredDevice of(Announced device) {
+    DiscoveredDevice of(DeviceAnnouncement device) {
       DeviceStates.OfDevice state = states.of(device, values);
       boolean isDetached =
           rules.own(device).stream().anyMatch(rule -> DeviceRules.isDetached(rule, device));
@@ -124,7 +124,7 @@ record DeviceViews(
     }
 
     private DiscoveredDevice.Entity of(
-        Announced device,
+        DeviceAnnouncement device,
         Entity entity,
         DeviceStates.OfEntity state,
         DeviceRules.@Nullable Found found) {
@@ -172,7 +172,8 @@ record DeviceViews(
     /// Only from its own rules, so that a discovery message cannot show a link another measurement.
     @Override
     public @Nullable StoredField historyOf(Board.Tile tile) {
-      Announced device = discovery.inventory().devices().get(requireNonNullElse(tile.device(), ""));
+      DeviceAnnouncement device =
+          discovery.inventory().devices().get(requireNonNullElse(tile.device(), ""));
       return device == null
           ? null
           : device.entities().stream()
@@ -187,7 +188,7 @@ record DeviceViews(
     @Override
     public BoardValues.@Nullable Live of(Board.Tile tile) {
       String id = tile.device() == null ? rules.owner(tile.measurement()) : tile.device();
-      Announced device = id == null ? null : discovery.inventory().devices().get(id);
+      DeviceAnnouncement device = id == null ? null : discovery.inventory().devices().get(id);
       if (device != null) {
         for (Entity entity : device.entities()) {
           if (tile.entity() == null
@@ -218,7 +219,7 @@ record DeviceViews(
 
     /// A link gets a value only if the rule of its tile stores the same, so a discovery message
     /// cannot show it another topic.
-    private BoardValues.Live of(Board.Tile tile, Announced device, Entity entity) {
+    private BoardValues.Live of(Board.Tile tile, DeviceAnnouncement device, Entity entity) {
       DeviceRules.Found found = rules.find(device, entity);
       Summary summary = summaries.computeIfAbsent(device.id(), unused -> summarize(device));
       DeviceStates.OfEntity state = states.of(entity, summary.availability, values);
@@ -246,7 +247,7 @@ record DeviceViews(
               entity.stateClass().isEmpty() ? null : entity.stateClass()));
     }
 
-    private Summary summarize(Announced device) {
+    private Summary summarize(DeviceAnnouncement device) {
       Availability availability = states.of(device, values).availability();
       boolean hasAlert =
           device.entities().stream()

@@ -57,10 +57,11 @@ final class DiscoveredDevices {
     ranking = new Interval(clock, Duration.ofSeconds(1));
   }
 
-  NavigableMap<String, Announced> all(Predicate<Announced> isWanted, Order order) {
+  NavigableMap<String, DeviceAnnouncement> all(
+      Predicate<DeviceAnnouncement> isWanted, Order order) {
     Map<String, Integer> first = order == Order.TROUBLE ? ranks() : Map.of();
-    NavigableMap<String, Announced> all = new TreeMap<>();
-    for (Announced one : discovery.inventory().devices().values()) {
+    NavigableMap<String, DeviceAnnouncement> all = new TreeMap<>();
+    for (DeviceAnnouncement one : discovery.inventory().devices().values()) {
       if (isWanted.test(one)) {
         String room = choices.room(one);
         String group =
@@ -77,13 +78,13 @@ final class DiscoveredDevices {
   private synchronized Map<String, Integer> ranks() {
     if (ranking.tryStart()) {
       long begun = clock.nanos();
-      DeviceViews.Look look = views.look(null);
+      DeviceViews.RequestView look = views.look(null);
       Set<String> used = choices.selection().used();
       ranks =
           discovery.inventory().devices().values().stream()
               .collect(
                   Collectors.toMap(
-                      Announced::id, one -> rank(look.of(one), used.contains(one.id()))));
+                      DeviceAnnouncement::id, one -> rank(look.of(one), used.contains(one.id()))));
       ranking.endAfter(Duration.ofNanos(10 * (clock.nanos() - begun)));
     }
     return ranks;
@@ -113,20 +114,20 @@ final class DiscoveredDevices {
   }
 
   /// Whether a device fits a pattern, and nobody uses it.
-  Predicate<Announced> strangers(String pattern) {
+  Predicate<DeviceAnnouncement> strangers(String pattern) {
     return new Selection(choices.selection().used(), Set.of(), List.of(pattern))::ignores;
   }
 
   void ignore(@Nullable List<String> patterns) {
-    Collection<Announced> before = discovery.inventory().devices().values();
+    Collection<DeviceAnnouncement> before = discovery.inventory().devices().values();
     choices.ignore(patterns);
     discovery.onChosen(true);
     discovery.refresh();
     history.end(before.stream().filter(choices.selection()::ignores).toList());
   }
 
-  Announced announced(String id) {
-    Announced device = discovery.inventory().devices().get(id);
+  DeviceAnnouncement announced(String id) {
+    DeviceAnnouncement device = discovery.inventory().devices().get(id);
     if (device == null) {
       throw ApiException.notFound("There is no discovered device '" + id + "'");
     }
@@ -143,7 +144,7 @@ final class DiscoveredDevices {
   }
 
   /// Deletes their discovery messages, and for Homie all that they have retained. Their alarms end.
-  void remove(List<Announced> devices) {
+  void remove(List<DeviceAnnouncement> devices) {
     Set<String> topics = new HashSet<>();
     devices.forEach(one -> topics.addAll(one.configs()));
     List.copyOf(topics).stream()
@@ -155,7 +156,7 @@ final class DiscoveredDevices {
                     (topic, unused) -> topics.add(topic)));
     List<DeviceAlarms.Withdrawal> withdrawals = alarms.withdrawalsOf(devices);
     remove(topics);
-    choices.forget(devices.stream().map(Announced::id).toList());
+    choices.forget(devices.stream().map(DeviceAnnouncement::id).toList());
     history.end(devices);
     alarms.end(withdrawals);
   }

@@ -117,11 +117,11 @@ final class Discovery implements Worker.Task {
   }
 
   private void onMessage(Message message) {
-    hear(message.topic(), Heard.of(message, store.logTimeMillis()));
+    hear(message.topic(), LastMessage.of(message, store.logTimeMillis()));
   }
 
-  private void hear(String topic, Heard heard) {
-    Heard before = messages.get(topic);
+  private void hear(String topic, LastMessage heard) {
+    LastMessage before = messages.get(topic);
     boolean hasValues = inventory.topics().containsKey(topic);
     LastMessages.Share share =
         kept.contains(topic)
@@ -144,7 +144,7 @@ final class Discovery implements Worker.Task {
   }
 
   /// Ignored devices must not fill the room before the others are read.
-  private void hearStored(String topic, Heard heard) {
+  private void hearStored(String topic, LastMessage heard) {
     boolean isIgnored =
         !selection.ignored().isEmpty()
             && isConfig(topic)
@@ -280,14 +280,14 @@ final class Discovery implements Worker.Task {
   }
 
   /// Reads up to [#RETAINED_MAX] messages.
-  void eachRetained(String filter, BiConsumer<String, Heard> taker) {
+  void eachRetained(String filter, BiConsumer<String, LastMessage> taker) {
     String after = null;
     for (int read = 0; read < RETAINED_MAX && (read == 0 || after != null); read += PAGE) {
       RetainedPage page = BrokerAnswers.await(taps.retained(filter, after, PAGE));
       for (int i = 0; i < page.messages().size(); i++) {
         taker.accept(
             page.messages().get(i).topic(),
-            Heard.of(page.messages().get(i), page.storedAtMillis()[i]));
+            LastMessage.of(page.messages().get(i), page.storedAtMillis()[i]));
       }
       after = page.next();
     }
@@ -303,7 +303,7 @@ final class Discovery implements Worker.Task {
           .values()
           .forEach(one -> one.configs().forEach(topic -> ranks.put(topic, 0L)));
       for (String topic : messages.topics()) {
-        Heard heard = messages.get(topic);
+        LastMessage heard = messages.get(topic);
         if (heard != null && isConfig(topic)) {
           payloads.put(topic, heard.text());
           ranks.merge(topic, kept.contains(topic) ? -1 : heard.millis(), Math::min);
@@ -340,7 +340,7 @@ final class Discovery implements Worker.Task {
     }
     // A topic with + stands for all that it matches.
     for (String topic : added) {
-      Tap own = message -> hear(topic, Heard.of(message, store.logTimeMillis()));
+      Tap own = message -> hear(topic, LastMessage.of(message, store.logTimeMillis()));
       tapped.put(topic, own);
       taps.tap(topic, own);
     }
@@ -358,7 +358,8 @@ final class Discovery implements Worker.Task {
               topic ->
                   hear(
                       topic,
-                      new Heard(one.payload(), one.millis(), client.clientId(), false, List.of())));
+                      new LastMessage(
+                          one.payload(), one.millis(), client.clientId(), false, List.of())));
         }
       }
     }
@@ -368,7 +369,7 @@ final class Discovery implements Worker.Task {
   private void prune(long now) {
     Set<String> crowded = new HashSet<>();
     for (String topic : inventory.topics().keySet()) {
-      Heard heard = messages.get(topic);
+      LastMessage heard = messages.get(topic);
       if (heard != null
           && heard.millis() >= prunedMillis
           && heard.earlier().size() >= PRUNED_FROM) {
@@ -380,7 +381,7 @@ final class Discovery implements Worker.Task {
       return;
     }
     var values = new CurrentValues(messages);
-    for (Announced device : inventory.devices().values()) {
+    for (DeviceAnnouncement device : inventory.devices().values()) {
       if (device.followedTopics().anyMatch(crowded::contains)) {
         device.entities().forEach(values::of);
         device.availability().forEach(values::of);

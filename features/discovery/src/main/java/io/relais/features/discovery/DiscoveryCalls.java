@@ -198,18 +198,19 @@ final class DiscoveryCalls {
                                     choices.room(one)))),
             requireNonNullElse(
                 call.choice("order", DiscoveredDevices.Order.class), DiscoveredDevices.Order.NAME));
-    DeviceViews.Look look = views.look(call.caller());
+    DeviceViews.RequestView look = views.look(call.caller());
     return Pages.of(all.navigableKeySet(), call, key -> look.of(requireNonNull(all.get(key))));
   }
 
-  private Predicate<Announced> chosen(Call call) {
+  private Predicate<DeviceAnnouncement> chosen(Call call) {
     String pattern = call.query("strangers");
-    Predicate<Announced> fits = pattern == null ? unused -> true : devices.strangers(pattern);
+    Predicate<DeviceAnnouncement> fits =
+        pattern == null ? unused -> true : devices.strangers(pattern);
     var values = new CurrentValues(views.discovery().messages);
     return call.flag("ghosts") ? fits.and(one -> views.states().of(one, values).isGhost()) : fits;
   }
 
-  private Announced device(Call call) {
+  private DeviceAnnouncement device(Call call) {
     return devices.announced(call.path("device"));
   }
 
@@ -218,7 +219,7 @@ final class DiscoveryCalls {
   }
 
   private DiscoveredDevice change(Call call) {
-    Announced device = device(call);
+    DeviceAnnouncement device = device(call);
     DeviceChange before = shown(device);
     ownership.change(device, call.body(DeviceChange.class));
     if (choices.of(device).hidden()) {
@@ -228,13 +229,13 @@ final class DiscoveryCalls {
     return views.look(call.caller()).of(device);
   }
 
-  private DeviceChange shown(Announced device) {
+  private DeviceChange shown(DeviceAnnouncement device) {
     return new DeviceChange(
         choices.name(device), choices.room(device), choices.of(device).hidden());
   }
 
   private List<DeviceControl.Sent> command(Call call) {
-    Announced device = device(call);
+    DeviceAnnouncement device = device(call);
     call.caller().needs(Role.OPERATOR, DeviceViews.PUBLISH);
     DeviceControl.Request request = call.body(DeviceControl.Request.class);
     return views
@@ -264,7 +265,7 @@ final class DiscoveryCalls {
 
   private Items<DeviceBelongings> leftovers(Call call) {
     needsToReadBelongings(call);
-    Belongings belongings = ownership.belongings();
+    DeviceResourceFinder belongings = ownership.belongings();
     // Until discovery has loaded, every device would look removed.
     return Pages.of(
         views.discovery().isLoaded() ? belongings.leftovers() : Collections.emptyNavigableSet(),
@@ -279,7 +280,7 @@ final class DiscoveryCalls {
 
   private DeviceBelongings belongingsOf(String deviceId) {
     DeviceBelongings found = ownership.belongings().of(deviceId);
-    if (!found.announced() && Belongings.isEmpty(found) && !choices.has(deviceId)) {
+    if (!found.announced() && DeviceResourceFinder.isEmpty(found) && !choices.has(deviceId)) {
       throw ApiException.notFound("There is no discovered device '" + deviceId + "'");
     }
     return found;
@@ -293,7 +294,7 @@ final class DiscoveryCalls {
       call.caller().needs(removesRules ? Role.ADMINISTRATOR : Role.OPERATOR, null);
     }
     DeviceBelongings found = belongingsOf(call.path("device"));
-    List<Announced> announced =
+    List<DeviceAnnouncement> announced =
         found.announced() || !(removesTiles || removesRules) ? List.of(device(call)) : List.of();
     // The tiles go first, so that an automatic rule which only they used is deleted too.
     if (removesTiles) {
@@ -318,7 +319,7 @@ final class DiscoveryCalls {
       throw ApiException.invalid(
           "strangers", "is missing; write a pattern like Toyota-*, or * for all that nobody uses");
     }
-    List<Announced> chosen =
+    List<DeviceAnnouncement> chosen =
         List.copyOf(devices.all(chosen(call), DiscoveredDevices.Order.NAME).values());
     devices.remove(chosen);
     audit.note(call, Map.of("filter", pattern, "devices", chosen.size()), null);

@@ -19,7 +19,7 @@ final class HomeAssistant {
 
   /// @param levels of the topic after the prefix
   /// @throws IllegalArgumentException with what is wrong
-  static List<Announced> read(String topic, List<String> levels, String payload) {
+  static List<DeviceAnnouncement> read(String topic, List<String> levels, String payload) {
     Config.require(
         levels.stream().allMatch(one -> one.matches("[\\w-]+")),
         "Home Assistant allows only a to z, digits, _ and - in the levels of this topic");
@@ -34,7 +34,7 @@ final class HomeAssistant {
     Config.require(
         config.get("device") != null && config.get("components") != null,
         "It needs device and components");
-    List<Announced> parts = new ArrayList<>();
+    List<DeviceAnnouncement> parts = new ArrayList<>();
     config
         .members("components")
         .forEach(
@@ -43,7 +43,8 @@ final class HomeAssistant {
                   one.get("platform") != null,
                   "The component '" + Entity.label(key) + "' has no platform");
               // The platform alone removes a component.
-              if (Trees.members(one.tree()).size() > 1 && parts.size() <= Announced.ENTITIES_MAX) {
+              if (Trees.members(one.tree()).size() > 1
+                  && parts.size() <= DeviceAnnouncement.ENTITIES_MAX) {
                 parts.add(
                     new HomeAssistant(one.text("platform"), new Config(one.tree(), config))
                         .part(topic, key));
@@ -52,7 +53,7 @@ final class HomeAssistant {
     return parts;
   }
 
-  private Announced part(String topic, String objectId) {
+  private DeviceAnnouncement part(String topic, String objectId) {
     var device = new Config(config.get("device"), null);
     String id =
         device.text("identifiers").isEmpty() || device.list("identifiers").isEmpty()
@@ -74,7 +75,7 @@ final class HomeAssistant {
     String entityId =
         topic.substring(topic.indexOf('/') + 1, topic.lastIndexOf('/'))
             + (config.shared() == null ? "" : "/" + Entity.label(objectId));
-    return new Announced(
+    return new DeviceAnnouncement(
         "ha:" + Texts.name(Texts.cut(id.isEmpty() ? topic : id, LastMessages.TOPIC_CHARS_MAX)),
         Entity.label(id.isEmpty() ? name : device.text("name")),
         model.toLowerCase(Locale.ROOT).startsWith(maker.toLowerCase(Locale.ROOT))

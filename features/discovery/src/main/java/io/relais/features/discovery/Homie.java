@@ -53,7 +53,7 @@ final class Homie {
   }
 
   /// @throws IllegalArgumentException with what is wrong
-  static Announced read(String topic, SortedMap<String, String> payloads) {
+  static DeviceAnnouncement read(String topic, SortedMap<String, String> payloads) {
     String base = topic.substring(0, topic.lastIndexOf('/') + 1);
     SortedMap<String, String> own = payloads.subMap(base, base + Character.MAX_VALUE);
     List<Entity> entities = new ArrayList<>();
@@ -78,7 +78,7 @@ final class Homie {
             node ->
                 list(own, base + node + "/$properties")
                     .map(property -> base + node + "/" + property))
-        .limit(Announced.ENTITIES_MAX + 1)
+        .limit(DeviceAnnouncement.ENTITIES_MAX + 1)
         .forEach(
             at ->
                 entities.add(
@@ -87,7 +87,7 @@ final class Homie {
                         own.getOrDefault(at.substring(0, at.lastIndexOf('/')) + "/$name", ""),
                         key -> own.getOrDefault(at + "/$" + key, ""),
                         state)));
-    return new Announced(
+    return new DeviceAnnouncement(
         "homie:" + base.substring(PREFIX.length(), base.length() - 1),
         Entity.label(own.getOrDefault(base + "$name", description.text("name"))),
         Entity.label(own.getOrDefault(base + "$implementation", description.text("type"))),

@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
 /// @param isCut whether something is left out, beyond [#ENTITIES_MAX], [#DEVICES_MAX] or the limit
 ///   of a device
 record Inventory(
-    Map<String, Announced> devices,
+    Map<String, DeviceAnnouncement> devices,
     Map<String, String> invalid,
     Map<String, Long> topics,
-    Map<String, List<Announced>> byCommandTopic,
+    Map<String, List<DeviceAnnouncement>> byCommandTopic,
     Set<String> ignored,
     boolean isCut) {
   static final Inventory EMPTY =
@@ -55,19 +55,19 @@ record Inventory(
         });
     Set<String> ignored = new HashSet<>();
     Set<String> strangers = new HashSet<>();
-    Map<String, List<Announced>> parts = new HashMap<>();
+    Map<String, List<DeviceAnnouncement>> parts = new HashMap<>();
     Map<String, String> invalid = new TreeMap<>();
     int entities = 0;
     boolean isCut = false;
     for (String topic : order) {
       Namespace namespace = requireNonNull(where.namespaceOf(topic));
       try {
-        List<Announced> announced =
+        List<DeviceAnnouncement> announced =
             read(
                 where,
                 namespace.conventionTopic(topic),
                 requireNonNull(byNamespace.get(namespace)));
-        for (Announced part : announced.stream().map(namespace::apply).toList()) {
+        for (DeviceAnnouncement part : announced.stream().map(namespace::apply).toList()) {
           if (selection.ignores(part)) {
             strangers.add(part.id());
             ignored.addAll(part.configs());
@@ -84,7 +84,7 @@ record Inventory(
       }
     }
     for (String id : strangers) {
-      requireNonNullElse(parts.remove(id), List.<Announced>of())
+      requireNonNullElse(parts.remove(id), List.<DeviceAnnouncement>of())
           .forEach(part -> ignored.addAll(part.configs()));
     }
     isCut |=
@@ -92,20 +92,20 @@ record Inventory(
             .anyMatch(
                 all ->
                     all.stream().mapToInt(part -> part.entities().size()).sum()
-                        > Announced.ENTITIES_MAX);
+                        > DeviceAnnouncement.ENTITIES_MAX);
     parts.values().forEach(all -> all.sort(Comparator.comparing(one -> one.configs().getFirst())));
-    Map<String, Announced> devices =
+    Map<String, DeviceAnnouncement> devices =
         parts.values().stream()
-            .map(Announced::joined)
-            .collect(Collectors.toMap(Announced::id, one -> one));
+            .map(DeviceAnnouncement::joined)
+            .collect(Collectors.toMap(DeviceAnnouncement::id, one -> one));
     Map<String, Long> topics =
         devices.values().stream()
             .sorted(Comparator.comparing(one -> !selection.kept().contains(one.id())))
-            .flatMap(Announced::followedTopics)
+            .flatMap(DeviceAnnouncement::followedTopics)
             .limit(2L * ENTITIES_MAX)
             .collect(Collectors.groupingBy(one -> one, Collectors.counting()));
-    Map<String, List<Announced>> byCommandTopic = new HashMap<>();
-    for (Announced device : devices.values()) {
+    Map<String, List<DeviceAnnouncement>> byCommandTopic = new HashMap<>();
+    for (DeviceAnnouncement device : devices.values()) {
       device
           .commandTopics()
           .forEach(
@@ -115,7 +115,7 @@ record Inventory(
     return new Inventory(devices, invalid, topics, byCommandTopic, ignored, isCut);
   }
 
-  private static List<Announced> read(
+  private static List<DeviceAnnouncement> read(
       DiscoveryTopics where, String topic, SortedMap<String, String> payloads) {
     if (topic.startsWith(Tasmota.PREFIX)) {
       return topic.endsWith("/config") ? List.of(Tasmota.read(topic, payloads)) : List.of();

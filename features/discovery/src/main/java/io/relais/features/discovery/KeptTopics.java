@@ -42,7 +42,7 @@ final class KeptTopics {
     for (String id : ids) {
       List<String> stored = List.of(requireNonNullElse(configs.get(id), new String[0]));
       next.addAll(stored);
-      Announced device = inventory.devices().get(id);
+      DeviceAnnouncement device = inventory.devices().get(id);
       if (device != null) {
         next.addAll(device.configs());
         device.followedTopics().forEach(next::add);

@@ -31,7 +31,7 @@ final class LastMessages {
     }
   }
 
-  private final Map<String, Heard> byTopic = new ConcurrentHashMap<>();
+  private final Map<String, LastMessage> byTopic = new ConcurrentHashMap<>();
   private final AtomicLong bytes = new AtomicLong();
   private final long bytesMax;
 
@@ -42,11 +42,11 @@ final class LastMessages {
   /// Keeps the newer one. An empty payload is kept too, so that no older message comes back.
   ///
   /// @return false if there is no room for it
-  boolean put(String topic, Heard heard, Share share, boolean keepsEarlier) {
+  boolean put(String topic, LastMessage heard, Share share, boolean keepsEarlier) {
     if (topic.length() > TOPIC_CHARS_MAX || heard.payload().length > PAYLOAD_BYTES_MAX) {
       return false;
     }
-    Heard kept =
+    LastMessage kept =
         byTopic.compute(
             topic,
             (unused, before) -> {
@@ -57,7 +57,7 @@ final class LastMessages {
                 return before;
               }
               int eighths = Math.max(share.eighths, Share.VALUE.eighths);
-              Heard whole = keepsEarlier ? heard.after(before) : heard;
+              LastMessage whole = keepsEarlier ? heard.after(before) : heard;
               if (takes(bytes(topic, whole) - bytes(topic, before), eighths - 1)) {
                 return whole;
               }
@@ -72,25 +72,26 @@ final class LastMessages {
     return fits;
   }
 
-  void removeEarlier(String topic, Predicate<Heard> isOver) {
+  void removeEarlier(String topic, Predicate<LastMessage> isOver) {
     byTopic.computeIfPresent(
         topic,
         (unused, before) -> {
-          Heard less = before.with(before.earlier().stream().filter(isOver.negate()).toList());
+          LastMessage less =
+              before.with(before.earlier().stream().filter(isOver.negate()).toList());
           bytes.addAndGet(bytes(topic, less) - bytes(topic, before));
           return less;
         });
   }
 
   /// @return null also if the last one was empty
-  @Nullable Heard get(String topic) {
-    Heard heard = byTopic.get(topic);
+  @Nullable LastMessage get(String topic) {
+    LastMessage heard = byTopic.get(topic);
     return heard == null || heard.payload().length == 0 ? null : heard;
   }
 
   /// Whether the last message of a topic was empty, which deletes a retained message.
   boolean isEmptied(String topic) {
-    Heard heard = byTopic.get(topic);
+    LastMessage heard = byTopic.get(topic);
     return heard != null && heard.payload().length == 0;
   }
 
@@ -98,7 +99,7 @@ final class LastMessages {
     return Collections.unmodifiableSet(byTopic.keySet());
   }
 
-  void removeIf(BiPredicate<String, Heard> isOver) {
+  void removeIf(BiPredicate<String, LastMessage> isOver) {
     byTopic.forEach(
         (topic, heard) -> {
           if (isOver.test(topic, heard) && byTopic.remove(topic, heard)) {
@@ -107,9 +108,9 @@ final class LastMessages {
         });
   }
 
-  private static long bytes(String topic, Heard heard) {
+  private static long bytes(String topic, LastMessage heard) {
     long sum = ENTRY_BYTES + 2L * topic.length() + heard.payload().length;
-    for (Heard one : heard.earlier()) {
+    for (LastMessage one : heard.earlier()) {
       sum += EARLIER_BYTES + one.payload().length;
     }
     return sum;

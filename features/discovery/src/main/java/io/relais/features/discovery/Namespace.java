@@ -25,11 +25,11 @@ record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnId
   }
 
   /// @throws IllegalArgumentException if the mount point makes a topic too long
-  Announced apply(Announced device) {
+  DeviceAnnouncement apply(DeviceAnnouncement device) {
     if (mount == null) {
       return device;
     }
-    return new Announced(
+    return new DeviceAnnouncement(
         hasOwnIds ? mount.mountedId(device.id()) : device.id(),
         device.name(),
         device.model(),

@@ -36,14 +36,18 @@ final class RulePlan {
       String name, String filter, List<Field> fields, @Nullable Rule before, List<Entity> added) {}
 
   private final DeviceRules rules;
-  private final Announced device;
+  private final DeviceAnnouncement device;
   private final boolean hasTemplates;
   private final Map<List<String>, Entity> stored = new HashMap<>(); // by rule and field
   private final List<Entity> left = new ArrayList<>();
 
   /// @param hasTemplates false until the upgrade of a cluster from 1.0.0 is finalized. Then each
   ///   topic needs its own rule
-  RulePlan(DeviceRules rules, Announced device, Predicate<Entity> isWanted, boolean hasTemplates) {
+  RulePlan(
+      DeviceRules rules,
+      DeviceAnnouncement device,
+      Predicate<Entity> isWanted,
+      boolean hasTemplates) {
     this.rules = rules;
     this.device = device;
     this.hasTemplates = hasTemplates;

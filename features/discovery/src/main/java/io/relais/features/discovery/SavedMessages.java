@@ -24,7 +24,7 @@ final class SavedMessages {
 
   private final DocumentStore store;
   private final LastMessages messages;
-  private final DocumentCollection<Heard> documents;
+  private final DocumentCollection<LastMessage> documents;
   private final DocumentCollection<Long> times;
   private long savedMillis;
   private long resumesMillis;
@@ -33,14 +33,14 @@ final class SavedMessages {
     this.messages = messages;
     this.store = store;
     savedMillis = store.logTimeMillis();
-    documents = new DocumentCollection<>(store, "discovery-messages", Heard.class);
+    documents = new DocumentCollection<>(store, "discovery-messages", LastMessage.class);
     times = new DocumentCollection<>(store, "discovery", Long.class);
   }
 
   /// Gives the stored messages of the topics that this node has not heard.
-  void load(BiConsumer<String, Heard> taker) {
+  void load(BiConsumer<String, LastMessage> taker) {
     for (String topic : documents.ids()) {
-      Heard heard = messages.topics().contains(topic) ? null : documents.get(topic);
+      LastMessage heard = messages.topics().contains(topic) ? null : documents.get(topic);
       if (heard != null) {
         taker.accept(topic, heard);
       }
@@ -60,9 +60,9 @@ final class SavedMessages {
     boolean isDue = store.leads() && (isLast || now - savedMillis >= EACH_MILLIS);
     Set<String> stored = documents.ids();
     Set<String> kept = new HashSet<>();
-    Map<String, Heard> changed = new HashMap<>();
+    Map<String, LastMessage> changed = new HashMap<>();
     for (String topic : messages.topics()) {
-      Heard heard = messages.get(topic);
+      LastMessage heard = messages.get(topic);
       if (heard != null && !heard.retained() && isWanted.test(topic)) {
         kept.add(topic);
         if (!stored.contains(topic) || (isDue && heard.millis() >= savedMillis)) {

@@ -11,7 +11,7 @@ import java.util.Set;
 record Selection(Set<String> used, Set<String> kept, List<String> ignored) {
   static final Selection NONE = new Selection(Set.of(), Set.of(), List.of());
 
-  boolean ignores(Announced device) {
+  boolean ignores(DeviceAnnouncement device) {
     return !used.contains(device.id()) && ignored.stream().anyMatch(device::fits);
   }
 }

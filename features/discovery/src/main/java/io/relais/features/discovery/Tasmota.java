@@ -72,7 +72,7 @@ final class Tasmota {
   }
 
   /// @throws IllegalArgumentException with what is wrong
-  static Announced read(String topic, Map<String, String> payloads) {
+  static DeviceAnnouncement read(String topic, Map<String, String> payloads) {
     String base = topic.substring(0, topic.lastIndexOf('/'));
     Config config = Config.of(payloads.getOrDefault(topic, ""));
     Config.require(
@@ -95,7 +95,7 @@ final class Tasmota {
             .filter(one -> !one.matches("|Tasmota"))
             .findFirst()
             .orElse("");
-    return new Announced(
+    return new DeviceAnnouncement(
         "tasmota:" + base.substring(PREFIX.length()),
         Entity.label(name),
         Entity.label(config.text("md")),
@@ -288,7 +288,7 @@ final class Tasmota {
                             .toList(),
                         one));
       }
-    } else if (path.size() > 1 && entities.size() <= Announced.ENTITIES_MAX) {
+    } else if (path.size() > 1 && entities.size() <= DeviceAnnouncement.ENTITIES_MAX) {
       List<String> words = path.stream().map(Object::toString).toList();
       String sensor = words.getFirst();
       String key = UNITS.containsKey(words.getLast()) ? words.getLast() : words.get(1);

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Tests [DeviceOwnership] with its parts: [DeviceAlarms], [DeviceSeries], [Belongings] and
-/// [DeviceDestinations].
+/// Tests [DeviceOwnership] with its parts: [DeviceAlarms], [DeviceSeries], [DeviceResourceFinder]
+/// and [DeviceDestinations].
 class DeviceOwnershipTest {
   private final Home home = new Home();
 
@@ -35,7 +35,7 @@ class DeviceOwnershipTest {
     home.pass(Duration.ofSeconds(1));
   }
 
-  private Announced device(String id) {
+  private DeviceAnnouncement device(String id) {
     return home.listed.announced("ha:" + id);
   }
 

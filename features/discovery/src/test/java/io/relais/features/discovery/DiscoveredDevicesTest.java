@@ -286,7 +286,7 @@ class DiscoveredDevicesTest {
 
   @Test
   void values_beyond_the_limit_of_a_device_are_reported() {
-    for (int i = 0; i <= Announced.ENTITIES_MAX; i++) {
+    for (int i = 0; i <= DeviceAnnouncement.ENTITIES_MAX; i++) {
       assertThat(home.discovery.isAtLimit()).isFalse();
       publish(
           "homeassistant/sensor/p" + i + "/config", "{'stat_t': 't', 'dev': {'ids': 'a'}}", true);

@@ -137,7 +137,7 @@ final class Home implements DeviceHistory.Recorder {
     return devices().getFirst();
   }
 
-  Announced announced() {
+  DeviceAnnouncement announced() {
     return listed.announced(device().id());
   }
 

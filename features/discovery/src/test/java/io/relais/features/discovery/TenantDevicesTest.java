@@ -80,7 +80,7 @@ class TenantDevicesTest {
     return home.devices().stream().map(DiscoveredDevice::id).toList();
   }
 
-  private static List<String> topicsOf(Announced device) {
+  private static List<String> topicsOf(DeviceAnnouncement device) {
     return Stream.of(
             device.configs().stream(), device.followedTopics(), device.commandTopics().stream())
         .flatMap(topics -> topics)
@@ -92,7 +92,7 @@ class TenantDevicesTest {
   void a_device_in_a_tenant_is_like_one_outside_but_has_all_its_topics_in_the_tenant(
       String messages) {
     home.retain(messages);
-    Announced outside = home.announced();
+    DeviceAnnouncement outside = home.announced();
     String summary = home.summaries().getFirst();
     setTenants("acme/", "eu/globex/");
 

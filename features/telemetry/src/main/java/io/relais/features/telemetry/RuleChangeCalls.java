@@ -338,7 +338,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
   private Rule rule(String name, JsonNode setting, String prefix) {
     try {
       return read(name, setting);
-    } catch (RunningConfiguration.Unfit e) {
+    } catch (RunningConfiguration.ConfigRejectedException e) {
       throw invalid(RULES + name, e.errors(), prefix);
     }
   }
@@ -361,7 +361,8 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
   }
 
   /// Reads an entry of `telemetry.rules` without setting it.
-  private Rule read(String name, JsonNode value) throws RunningConfiguration.Unfit {
+  private Rule read(String name, JsonNode value)
+      throws RunningConfiguration.ConfigRejectedException {
     try {
       TelemetryRuleConfiguration rule = ConfigurationLoader.rule(name, value);
       var violations = new Violations();
@@ -372,12 +373,12 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
       violations.throwIfAny();
       return rule.rule(name);
     } catch (InvalidSettings e) {
-      throw new RunningConfiguration.Unfit(
+      throw new RunningConfiguration.ConfigRejectedException(
           e.violations().stream()
               .map(one -> new FieldError(one.key(), one.key() + " " + one.message()))
               .toList());
     } catch (InvalidConfiguration e) {
-      throw new RunningConfiguration.Unfit(e);
+      throw new RunningConfiguration.ConfigRejectedException(e);
     }
   }
 }

@@ -125,7 +125,7 @@ final class RulePreviews {
     List<RulePreview.Published> shown = new ArrayList<>();
     for (int bytes = 0; shown.size() < outputs.size() && bytes < PUBLISHED_BYTES_MAX; ) {
       var message = outputs.get(shown.size()).message();
-      Payloads.Told payload =
+      Payloads.EncodedPayload payload =
           Payloads.tell(
               Arrays.copyOf(
                   message.payload(), Math.min(PUBLISHED_BYTES_MAX, message.payload().length)));

@@ -206,8 +206,8 @@ final class Catalog implements AutoCloseable {
     return database.read("SELECT count(*) FROM relais.measurements", ResultSet::next);
   }
 
-  Room room(int seriesMax, long memoryBytes, long heapBytesMax) {
-    var room = new Room(seriesMax, memoryBytes / COLUMN_BYTES, heapBytesMax);
+  CardinalityBudget room(int seriesMax, long memoryBytes, long heapBytesMax) {
+    var room = new CardinalityBudget(seriesMax, memoryBytes / COLUMN_BYTES, heapBytesMax);
     writers.values().forEach(room::take);
     return room;
   }

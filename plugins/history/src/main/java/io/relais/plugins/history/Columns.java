@@ -70,7 +70,7 @@ final class Columns {
   }
 
   /// Adds the columns that these points need, as far as the limits allow.
-  void widen(List<Point> points, Room room) throws SQLException {
+  void widen(List<Point> points, CardinalityBudget room) throws SQLException {
     int before = all.size();
     Set<Column> fractional = new HashSet<>();
     for (Point point : points) {
@@ -99,7 +99,8 @@ final class Columns {
   }
 
   /// @return null if there is no room for it
-  private @Nullable Column add(Column.Kind kind, String name, boolean isInteger, Room room) {
+  private @Nullable Column add(
+      Column.Kind kind, String name, boolean isInteger, CardinalityBudget room) {
     Column known = named(kind).get(name);
     if (known != null) {
       return known;

@@ -36,7 +36,7 @@ public final class DuckHistory implements History, Corrections {
   private static final long SPARE_BYTES_MIN = 128 << 20;
 
   /// @param retentions by rule
-  private record Current(HistorySettings limits, Map<String, Keeping> retentions) {}
+  private record Current(HistorySettings limits, Map<String, RetentionPolicy> retentions) {}
 
   private final HistoryFile file;
   private final DuckQueries queries;
@@ -83,13 +83,13 @@ public final class DuckHistory implements History, Corrections {
   @Override
   public void change(History.Settings next, List<Rule> rules) {
     var limits = (HistorySettings) next;
-    Map<String, Keeping> retentions = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    Map<String, RetentionPolicy> retentions = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (Rule rule : rules) {
       long points = Objects.requireNonNullElse(rule.retention(), limits.retention()).toMillis();
       long summaries = rule.summaryRetention() == null ? 0 : rule.summaryRetention().toMillis();
       retentions.put(
           rule.name(),
-          new Keeping(points, Math.max(points, summaries), rule.layout().hasReadings()));
+          new RetentionPolicy(points, Math.max(points, summaries), rule.layout().hasReadings()));
     }
     settings = new Current(limits, retentions);
   }
@@ -106,7 +106,7 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public long keptMillis(String rule) {
-    Keeping keeping = settings.retentions.get(rule);
+    RetentionPolicy keeping = settings.retentions.get(rule);
     return keeping == null ? 0 : keeping.summaryMillis();
   }
 
@@ -187,7 +187,7 @@ public final class DuckHistory implements History, Corrections {
     Current now = settings;
     file.write(
         catalog -> {
-          Room room = room(catalog, now);
+          CardinalityBudget room = room(catalog, now);
           List<MeasurementWriter.Admitted> admitted = new ArrayList<>();
           for (History.Write one : all) {
             MeasurementWriter.Admitted rows = admit(catalog, now, room, one);
@@ -221,15 +221,16 @@ public final class DuckHistory implements History, Corrections {
     }
   }
 
-  private Room room(Catalog catalog, Current now) {
+  private CardinalityBudget room(Catalog catalog, Current now) {
     return catalog.room(now.limits.series(), file.memoryBytes, heapBytes / 8);
   }
 
   /// @return null if the rule was just deleted
   private MeasurementWriter.@Nullable Admitted admit(
-      Catalog catalog, Current now, Room room, History.Write write) throws SQLException {
+      Catalog catalog, Current now, CardinalityBudget room, History.Write write)
+      throws SQLException {
     String name = write.batch().measurement();
-    Keeping retention = now.retentions.get(name);
+    RetentionPolicy retention = now.retentions.get(name);
     if (retention == null) {
       return null;
     }
@@ -313,7 +314,7 @@ public final class DuckHistory implements History, Corrections {
   public List<PendingDeletion> pendingDeletions() throws IOException {
     // Usually this need not wait for the writer, which a backup can hold up for minutes.
     Catalog catalog = file.current();
-    Map<String, Keeping> retentions = settings.retentions;
+    Map<String, RetentionPolicy> retentions = settings.retentions;
     if (catalog == null
         || !catalog.writers().values().stream()
             .allMatch(
@@ -351,7 +352,7 @@ public final class DuckHistory implements History, Corrections {
         queries.change(
             catalog -> {
               for (MeasurementWriter writer : catalog.writers().values()) {
-                Keeping ofRule = settings.retentions.get(writer.measurement.name());
+                RetentionPolicy ofRule = settings.retentions.get(writer.measurement.name());
                 if (ofRule != null) {
                   writer.setRetention(ofRule, clock);
                 }

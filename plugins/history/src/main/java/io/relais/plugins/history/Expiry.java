@@ -25,7 +25,7 @@ final class Expiry {
 
   /// The first times that stay.
   private record Cutoff(long points, long summaries) {
-    static Cutoff of(Keeping keeping, long nowMillis) {
+    static Cutoff of(RetentionPolicy keeping, long nowMillis) {
       return new Cutoff(
           oldest(nowMillis, keeping.pointMillis()), oldest(nowMillis, keeping.summaryMillis()));
     }
@@ -51,7 +51,7 @@ final class Expiry {
   private long pausedUntilSteadyMillis = Long.MIN_VALUE;
   private long pauseLimitMillis = Long.MAX_VALUE;
   private @Nullable Delay counted;
-  private volatile @Nullable Keeping countedRetention;
+  private volatile @Nullable RetentionPolicy countedRetention;
   private volatile @Nullable PendingDeletion pending;
 
   Expiry(Database database, MeasurementWriter writer) {
@@ -63,7 +63,7 @@ final class Expiry {
   /// Waits for the end of an import of old points. Its later batches would otherwise meet summaries
   /// of its earlier ones, and count as repeats or delete those summaries.
   void onWriting(List<MeasurementWriter.Row> rows, RetentionClock clock) {
-    Keeping keeping = writer.retention.current();
+    RetentionPolicy keeping = writer.retention.current();
     if (keeping.hasLastingSummaries()) {
       var expired = new TimeRange(0, Cutoff.of(keeping, clock.millis()).points);
       if (rows.stream().filter(row -> expired.containsNanos(row.point().timeNanos())).count()
@@ -151,8 +151,8 @@ final class Expiry {
   /// Whether [#knownPending] takes this retention into account.
   ///
   /// @param ofRule null: the measurement has no rule
-  boolean hasCounted(@Nullable Keeping ofRule) {
-    Keeping retention = countedRetention;
+  boolean hasCounted(@Nullable RetentionPolicy ofRule) {
+    RetentionPolicy retention = countedRetention;
     return retention != null && (ofRule == null || ofRule.equals(retention));
   }
 

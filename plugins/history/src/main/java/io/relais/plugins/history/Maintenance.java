@@ -42,7 +42,7 @@ final class Maintenance {
   /// @param retentions of the current rules. Other measurements keep the last retention that they
   ///   had
   /// @return whether a whole round over the measurements has found nothing to do
-  boolean turn(Catalog catalog, Map<String, Keeping> retentions) throws SQLException {
+  boolean turn(Catalog catalog, Map<String, RetentionPolicy> retentions) throws SQLException {
     long start = clock.steadyMillis();
     if (hasNewPoints && start < restUntilMillis) {
       return false;
@@ -74,7 +74,7 @@ final class Maintenance {
   }
 
   private void maintain(
-      Catalog catalog, MeasurementWriter writer, @Nullable Keeping ofRule, long start)
+      Catalog catalog, MeasurementWriter writer, @Nullable RetentionPolicy ofRule, long start)
       throws SQLException {
     if (ofRule != null) {
       writer.setRetention(ofRule, clock);

@@ -87,7 +87,7 @@ final class MeasurementWriter {
     return new Coverage.Part(stream, offset, gaps);
   }
 
-  void setRetention(Keeping next, RetentionClock clock) throws SQLException {
+  void setRetention(RetentionPolicy next, RetentionClock clock) throws SQLException {
     retention.change(next, clock.latestMillis(), !measurement.series.isEmpty());
   }
 
@@ -96,7 +96,8 @@ final class MeasurementWriter {
       MeasurementWriter writer, Batch batch, List<StoredSeries> added, List<Row> rows) {}
 
   /// [#store] must follow.
-  Admitted admit(Batch batch, RetentionClock clock, Room room, Sink.Rejections rejections)
+  Admitted admit(
+      Batch batch, RetentionClock clock, CardinalityBudget room, Sink.Rejections rejections)
       throws SQLException {
     long oldestNanos =
         TimeUnit.MILLISECONDS.toNanos(
@@ -129,7 +130,7 @@ final class MeasurementWriter {
   /// Leaves out the values that the history has already, as points or in summaries.
   Admitted withoutRepeats(Admitted all) throws SQLException {
     List<Row> rows =
-        new Repeats(columns, retention.wanted().repeatsValues())
+        new DuplicatePointFilter(columns, retention.wanted().repeatsValues())
             .without(all.rows, database, measurement);
     rows = Quarters.uncovered(database, measurement, columns, rows);
     return new Admitted(this, all.batch, all.added, rows);
@@ -175,7 +176,11 @@ final class MeasurementWriter {
   ///
   /// @return why the point or one of its fields is left out; null: nothing is
   private @Nullable String admitPoint(
-      Point point, long futureNanos, Room room, List<StoredSeries> added, List<Row> rows) {
+      Point point,
+      long futureNanos,
+      CardinalityBudget room,
+      List<StoredSeries> added,
+      List<Row> rows) {
     String key = Series.key(point.tags());
     StoredSeries known = measurement.series.get(key);
     if (known == null && room.series <= 0) {

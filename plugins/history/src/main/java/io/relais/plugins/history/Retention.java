@@ -15,7 +15,7 @@ final class Retention {
 
   private final Database database;
   private final int measurement;
-  private Keeping wanted;
+  private RetentionPolicy wanted;
   private @Nullable Hold hold;
 
   /// @param row of `relais.measurements`, with its summary retention and its hold
@@ -23,7 +23,7 @@ final class Retention {
     this.database = database;
     measurement = row.getInt("id");
     long points = row.getLong("retention_millis");
-    wanted = new Keeping(points, Math.max(points, row.getLong("millis")), false);
+    wanted = new RetentionPolicy(points, Math.max(points, row.getLong("millis")), false);
     if (row.getObject("until_millis") != null) {
       hold =
           new Hold(
@@ -34,15 +34,15 @@ final class Retention {
   }
 
   /// What the rule says.
-  Keeping wanted() {
+  RetentionPolicy wanted() {
     return wanted;
   }
 
   /// What applies now.
-  Keeping current() {
+  RetentionPolicy current() {
     return hold == null
         ? wanted
-        : new Keeping(
+        : new RetentionPolicy(
             Math.max(wanted.pointMillis(), hold.pointMillis),
             Math.max(wanted.summaryMillis(), hold.summaryMillis),
             wanted.repeatsValues());
@@ -53,9 +53,9 @@ final class Retention {
     return hold == null ? null : hold.untilMillis;
   }
 
-  void change(Keeping next, long nowMillis, boolean hasData) throws SQLException {
-    Keeping before = wanted;
-    Keeping current = current();
+  void change(RetentionPolicy next, long nowMillis, boolean hasData) throws SQLException {
+    RetentionPolicy before = wanted;
+    RetentionPolicy current = current();
     wanted = next;
     if (next.pointMillis() == before.pointMillis()
         && next.summaryMillis() == before.summaryMillis()) {

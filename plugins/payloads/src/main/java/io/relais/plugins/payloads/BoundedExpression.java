@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A JSONata expression within an [Effort]. It pays for each step and for the size of each result.
-/// [GuardedFunctions] pay beforehand where a single call could make a huge one.
+/// A JSONata expression within an [EvaluationBudget]. It pays for each step and for the size of
+/// each result. [GuardedFunctions] pay beforehand where a single call could make a huge one.
 ///
 /// Owner: one thread at a time. Limits: [#LENGTH_MAX] and [#DEPTH_MAX].
 final class BoundedExpression implements Libraries.Expression {
@@ -30,7 +30,7 @@ final class BoundedExpression implements Libraries.Expression {
   private final Duration timeout;
   private final List<Pattern> patterns = new ArrayList<>();
   private final List<String> texts = new ArrayList<>();
-  private Effort effort;
+  private EvaluationBudget effort;
   private @Nullable Object root;
   private long rootUnits;
   private long millis;
@@ -56,7 +56,7 @@ final class BoundedExpression implements Libraries.Expression {
           "is not a JSONata expression: " + problem(parsed.getErrors().getFirst()));
     }
     this.timeout = timeout;
-    effort = new Effort(timeout);
+    effort = new EvaluationBudget(timeout);
     parsed.setValidateInput(false);
     parsed.setOutputConvertNulls(false);
     new GuardedFunctions(() -> effort, () -> millis).addTo(parsed);
@@ -65,7 +65,7 @@ final class BoundedExpression implements Libraries.Expression {
   @Override
   public @Nullable Object evaluate(@Nullable Object input, Map<String, ?> variables, long nowMillis)
       throws Unreadable {
-    effort = new Effort(timeout);
+    effort = new EvaluationBudget(timeout);
     millis = nowMillis;
     rootUnits = 0;
     root = copy(input);
@@ -96,7 +96,7 @@ final class BoundedExpression implements Libraries.Expression {
 
   private void onEntry(@Nullable Object context) {
     effort.require(++depth <= DEPTH_MAX, "calls itself too deeply");
-    effort.spend(Effort.STEP);
+    effort.spend(EvaluationBudget.STEP);
     rehearse(context);
   }
 
@@ -113,7 +113,8 @@ final class BoundedExpression implements Libraries.Expression {
 
   private void weigh(@Nullable Object value, int level) {
     effort.require(level <= Trees.DEPTH_MAX, "makes a value that is nested too deeply");
-    effort.spend(Effort.VALUE + (value instanceof String text ? (long) text.length() : 0));
+    effort.spend(
+        EvaluationBudget.VALUE + (value instanceof String text ? (long) text.length() : 0));
     if (value instanceof List<?> list) {
       list.forEach(element -> weigh(element, level + 1));
     } else if (value instanceof Map<?, ?> map) {
@@ -138,7 +139,7 @@ final class BoundedExpression implements Libraries.Expression {
 
   /// The library changes its input in places, and its results can contain functions.
   private @Nullable Object copy(@Nullable Object value) {
-    rootUnits += Effort.VALUE;
+    rootUnits += EvaluationBudget.VALUE;
     return switch (value) {
       case Map<?, ?> map -> {
         Map<String, @Nullable Object> members = new LinkedHashMap<>();

@@ -26,7 +26,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A JSON Schema within an [Effort]. It loads nothing but the drafts, which the library contains.
+/// A JSON Schema within an [EvaluationBudget]. It loads nothing but the drafts, which the library
+/// contains.
 ///
 /// Owner: one thread at a time.
 final class BoundedSchema implements Libraries.Schema {
@@ -35,11 +36,11 @@ final class BoundedSchema implements Libraries.Schema {
 
   private final Schema schema;
   private final Duration timeout;
-  private Effort effort;
+  private EvaluationBudget effort;
 
   BoundedSchema(String text, Duration timeout) {
     this.timeout = timeout;
-    effort = new Effort(Duration.ofMinutes(1)); // the library loads its classes first
+    effort = new EvaluationBudget(Duration.ofMinutes(1)); // the library loads its classes first
     SchemaRegistry registry =
         SchemaRegistry.withDefaultDialect(
             SpecificationVersion.DRAFT_2020_12,
@@ -107,7 +108,7 @@ final class BoundedSchema implements Libraries.Schema {
 
   @Override
   public void check(@Nullable Object value) throws Unreadable {
-    effort = new Effort(timeout);
+    effort = new EvaluationBudget(timeout);
     String wrong;
     try {
       wrong = firstError(schema, JsonMapper.shared().readTree(Trees.json(value)));
@@ -125,7 +126,7 @@ final class BoundedSchema implements Libraries.Schema {
         new ExecutionContext(by.createExecutionContext().getExecutionConfig()) {
           @Override
           public void evaluationPathAddLast(String keyword) {
-            effort.spend(Effort.STEP);
+            effort.spend(EvaluationBudget.STEP);
             super.evaluationPathAddLast(keyword);
           }
         };

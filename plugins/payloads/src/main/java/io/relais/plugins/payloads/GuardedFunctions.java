@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: that of its expression.
 final class GuardedFunctions {
-  private static final int MATCH_UNITS = 10 * Effort.VALUE;
+  private static final int MATCH_UNITS = 10 * EvaluationBudget.VALUE;
   private static final Pattern WIDE = Pattern.compile(",[^\\]]*\\d{3}");
 
-  private final Supplier<Effort> effort;
+  private final Supplier<EvaluationBudget> effort;
   private final LongSupplier millis;
 
-  GuardedFunctions(Supplier<Effort> effort, LongSupplier millis) {
+  GuardedFunctions(Supplier<EvaluationBudget> effort, LongSupplier millis) {
     this.effort = effort;
     this.millis = millis;
   }
@@ -77,13 +77,13 @@ final class GuardedFunctions {
   }
 
   /// Pays for finding them.
-  static long matches(Pattern pattern, String text, Effort effort) {
+  static long matches(Pattern pattern, String text, EvaluationBudget effort) {
     long count = 0;
     effort.spend(1);
     for (Matcher match = effort.matcher(pattern, text); match.find(); count++) {
       effort.spend(MATCH_UNITS);
       for (int group = 1; group <= match.groupCount(); group++) {
-        effort.spend((long) Effort.VALUE + match.end(group) - match.start(group));
+        effort.spend((long) EvaluationBudget.VALUE + match.end(group) - match.start(group));
       }
     }
     return count;

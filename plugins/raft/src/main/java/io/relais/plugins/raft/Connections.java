@@ -41,7 +41,7 @@ final class Connections implements RaftServerRpc {
   private final RaftServer server;
   private final Consensus.Settings settings;
   private final VoteFile voteFile = new VoteFile();
-  private final Addressee addressee;
+  private final RaftRequestHandler addressee;
   private final Set<Line> accepted = ConcurrentHashMap.newKeySet();
 
   /// One for each member. With handshakes, a vote could take longer than its election.
@@ -53,7 +53,7 @@ final class Connections implements RaftServerRpc {
   Connections(RaftServer server, Consensus.Settings settings, Candidacy candidacy) {
     this.server = server;
     this.settings = settings;
-    this.addressee = new Addressee(server, voteFile, candidacy);
+    this.addressee = new RaftRequestHandler(server, voteFile, candidacy);
   }
 
   @Override

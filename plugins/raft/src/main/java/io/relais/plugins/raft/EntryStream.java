@@ -26,7 +26,7 @@ final class EntryStream implements AutoCloseable {
   /// Older entries may have to be read from the disk.
   private static final int NEW_ENTRIES_MAX = 4;
 
-  final Unanswered unanswered = new Unanswered();
+  final InFlightRequests unanswered = new InFlightRequests();
   private final Sender sender;
   private final FollowerInfo follower;
   private final Line line;
@@ -110,7 +110,9 @@ final class EntryStream implements AutoCloseable {
         }
         unanswered.onRequest(
             request.getServerRequest().getCallId(),
-            request.getEntriesCount() == 0 ? Unanswered.NO_ENTRY : request.getEntries(0).getIndex(),
+            request.getEntriesCount() == 0
+                ? InFlightRequests.NO_ENTRY
+                : request.getEntries(0).getIndex(),
             request.getSerializedSize(),
             opened.elapsedTimeMs());
         return new Made(Frame.APPEND, request);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// A connection to a member up to version 1.0. It turns frames into calls of gRPC. Such a member
 /// also answers a [Frame#NOTICE].
 ///
-/// Limits: gRPC buffers all that is sent. The sender's [Unanswered] bounds that.
+/// Limits: gRPC buffers all that is sent. The sender's [InFlightRequests] bounds that.
 final class GrpcLine implements Line {
   private final ManagedChannel channel;
   private final RaftServerProtocolServiceStub calls;

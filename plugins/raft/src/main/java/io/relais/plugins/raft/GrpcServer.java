@@ -25,7 +25,8 @@ import org.apache.ratis.util.SizeInBytes;
 final class GrpcServer {
   private GrpcServer() {}
 
-  static Closeable start(RaftServer server, Addressee addressee, Consensus.Settings settings) {
+  static Closeable start(
+      RaftServer server, RaftRequestHandler addressee, Consensus.Settings settings) {
     requireFree(settings.bind());
     RaftProperties all = server.getProperties();
     GrpcConfigKeys.Server.setHost(all, settings.bind().getHostString());
@@ -45,7 +46,7 @@ final class GrpcServer {
     return grpc;
   }
 
-  private static RaftServer checking(RaftServer server, Addressee addressee) {
+  private static RaftServer checking(RaftServer server, RaftRequestHandler addressee) {
     return (RaftServer)
         Proxy.newProxyInstance(
             RaftServer.class.getClassLoader(),

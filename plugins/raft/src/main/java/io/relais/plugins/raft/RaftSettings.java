@@ -27,7 +27,8 @@ final class RaftSettings {
     elections(all, settings.election());
     checkpoints(all);
     sizes(all);
-    // Otherwise, a follower passes entries to another thread. [Addressee] keeps them in order.
+    // Otherwise, a follower passes entries to another thread. [RaftRequestHandler] keeps them in
+    // order.
     all.setBoolean(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, false);
     return all;
   }
@@ -78,7 +79,8 @@ final class RaftSettings {
     RaftServerConfigKeys.Write.setByteLimit(all, SizeInBytes.valueOf(2L * ENTRY_BYTES_MAX));
     // A follower whose queue is full holds a lock that its writer needs to answer.
     RaftServerConfigKeys.Log.Appender.setBufferElementLimit(
-        all, RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT / 2 / Unanswered.APPENDS_MAX);
+        all,
+        RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT / 2 / InFlightRequests.APPENDS_MAX);
   }
 
   private static TimeDuration time(Duration duration) {

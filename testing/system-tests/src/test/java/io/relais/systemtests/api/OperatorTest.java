@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.Passwords;
-import io.relais.manager.Authority;
+import io.relais.manager.CertificateAuthority;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.EmbeddedRelais;
@@ -87,7 +87,8 @@ class OperatorTest {
 
   @Test
   void alarms_name_the_client_and_the_certificate() throws IOException, GeneralSecurityException {
-    Authority.Issued own = Authority.create("Our CA", Duration.ofDays(3)).issueNode("n1");
+    CertificateAuthority.Issued own =
+        CertificateAuthority.create("Our CA", Duration.ofDays(3)).issueNode("n1");
     try (EmbeddedRelais relais =
             EmbeddedRelais.start(
                 "limits.queue-messages=1",

@@ -3,7 +3,7 @@ package io.relais.cli.manager;
 import io.relais.api.LoginTime;
 import io.relais.cli.ctl.RunningNode;
 import io.relais.manager.Doctor;
-import io.relais.manager.WrongInput;
+import io.relais.manager.InvalidInputException;
 import io.relais.node.FileCheck;
 import io.relais.server.config.ConfigurationLoader;
 import java.io.IOException;
@@ -56,7 +56,7 @@ public final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (ports.stream().anyMatch(port -> port < 1 || port > 65_535)) {
-      throw new WrongInput("--port must be 1 to 65535");
+      throw new InvalidInputException("--port must be 1 to 65535");
     }
     List<Doctor.Finding> findings =
         Doctor.checkThisMachine(ports.isEmpty() && !node.isGiven() ? USUAL_PORTS : ports, data);

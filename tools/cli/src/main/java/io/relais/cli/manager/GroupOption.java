@@ -2,7 +2,7 @@ package io.relais.cli.manager;
 
 import io.relais.manager.GroupFiles;
 import io.relais.manager.Home;
-import io.relais.manager.WrongInput;
+import io.relais.manager.InvalidInputException;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -29,7 +29,7 @@ final class GroupOption {
     }
     List<GroupFiles> all = home.groups();
     if (all.size() != 1) {
-      throw new WrongInput(
+      throw new InvalidInputException(
           all.isEmpty()
               ? "there is no group yet; create one with `relais manager create`"
               : "choose a group with --group: "

@@ -1,7 +1,7 @@
 package io.relais.cli.manager;
 
 import io.relais.manager.Group;
-import io.relais.manager.WrongInput;
+import io.relais.manager.InvalidInputException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +25,10 @@ final class Machines {
   /// The number of instances without a given host.
   int count() {
     if (instances != null && (instances < 1 || instances > Group.INSTANCES_MAX)) {
-      throw new WrongInput("--instances must be 1 to " + Group.INSTANCES_MAX);
+      throw new InvalidInputException("--instances must be 1 to " + Group.INSTANCES_MAX);
     }
     if (instances != null && !hosts.isEmpty() && instances != hosts.size()) {
-      throw new WrongInput("each host gets one instance, so leave out --instances");
+      throw new InvalidInputException("each host gets one instance, so leave out --instances");
     }
     return hosts.isEmpty() ? Objects.requireNonNullElse(instances, 1) : 0;
   }

@@ -7,16 +7,16 @@ import io.relais.api.Json;
 import io.relais.cli.ctl.Table;
 import io.relais.cli.screens.Browser;
 import io.relais.cli.screens.Screens;
-import io.relais.manager.Declined;
 import io.relais.manager.Group;
 import io.relais.manager.GroupBusy;
 import io.relais.manager.GroupFiles;
 import io.relais.manager.GroupStatus;
 import io.relais.manager.Home;
 import io.relais.manager.Instance;
+import io.relais.manager.InvalidInputException;
 import io.relais.manager.ManagedGroup;
+import io.relais.manager.PlanDeclinedException;
 import io.relais.manager.Programs;
-import io.relais.manager.WrongInput;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -116,7 +116,7 @@ public final class ManagerCommand implements Callable<Integer> {
       throws IOException {
     String name = options.group.name;
     if (name == null) {
-      throw new WrongInput("give the group a name with --group");
+      throw new InvalidInputException("give the group a name with --group");
     }
     change(
         options,
@@ -196,7 +196,7 @@ public final class ManagerCommand implements Callable<Integer> {
           resume = options.command("apply");
           try {
             group.apply();
-          } catch (Declined e) { // the file does not have the new instances
+          } catch (PlanDeclinedException e) { // the file does not have the new instances
             resume = again;
             throw e;
           }
@@ -311,10 +311,10 @@ public final class ManagerCommand implements Callable<Integer> {
           boolean force)
       throws IOException {
     if (options.group.name == null) {
-      throw new WrongInput("name the group to destroy with --group");
+      throw new InvalidInputException("name the group to destroy with --group");
     }
     if (!options.group.yes && !options.dryRun && Terminal.console() == null) {
-      throw new WrongInput("without a terminal, confirm with --yes");
+      throw new InvalidInputException("without a terminal, confirm with --yes");
     }
     GroupFiles files = options.group.files();
     options.confirm(
@@ -512,7 +512,7 @@ public final class ManagerCommand implements Callable<Integer> {
       if (options.dryRun) {
         print("This was a dry run: nothing was changed.");
       }
-    } catch (Declined e) {
+    } catch (PlanDeclinedException e) {
       throw new IOException(
           e.getMessage() + advice() + (Terminal.console() == null ? " --yes" : ""), e);
     } catch (GroupBusy | FileSystemException e) {

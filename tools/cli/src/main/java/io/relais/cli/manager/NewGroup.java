@@ -3,8 +3,8 @@ package io.relais.cli.manager;
 import io.relais.api.Json;
 import io.relais.manager.Group;
 import io.relais.manager.GroupFiles;
+import io.relais.manager.InvalidInputException;
 import io.relais.manager.ManagedGroup;
-import io.relais.manager.WrongInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ final class NewGroup {
     List<String> ssh = new ArrayList<>();
     if (identity != null) {
       if (!Files.isRegularFile(identity)) {
-        throw new WrongInput("--identity " + identity + " is not a file");
+        throw new InvalidInputException("--identity " + identity + " is not a file");
       }
       ssh.addAll(List.of("-i", identity.toAbsolutePath().toString()));
     }
@@ -119,7 +119,8 @@ final class NewGroup {
     } else if (group.equals(Group.local(List.of())) && machines.instances == null) {
       managed.create(GroupFiles.read(file), 0, List.of());
     } else {
-      throw new WrongInput("--file describes the whole group, so leave out the other options");
+      throw new InvalidInputException(
+          "--file describes the whole group, so leave out the other options");
     }
   }
 
@@ -138,7 +139,7 @@ final class NewGroup {
       return null;
     }
     if (module != null && !Files.isDirectory(module)) {
-      throw new WrongInput("--module " + module + " is not a folder");
+      throw new InvalidInputException("--module " + module + " is not a folder");
     }
     ObjectNode values = Json.MAPPER.createObjectNode();
     variables.forEach(
@@ -148,7 +149,7 @@ final class NewGroup {
                 name,
                 value.matches("[\\[{].*") ? Json.MAPPER.readTree(value) : values.stringNode(value));
           } catch (JacksonException _) {
-            throw new WrongInput(
+            throw new InvalidInputException(
                 "write a list or map as JSON, like --var '" + name + "=[\"a\", \"b\"]'");
           }
         });

@@ -2,7 +2,7 @@ package io.relais.cli.screens;
 
 import io.relais.cli.screens.Tty.Row;
 import io.relais.cli.screens.Tty.Style;
-import io.relais.manager.WrongInput;
+import io.relais.manager.InvalidInputException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ final class Dialogs {
     try {
       try {
         action.run();
-      } catch (IOException | WrongInput e) {
+      } catch (IOException | InvalidInputException e) {
         choose(title, Row.of(withEntries(Progress.message(e)), Style.BAD), List.of(Text.BACK));
       }
     } catch (Back _) {

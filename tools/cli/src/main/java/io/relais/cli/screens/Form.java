@@ -7,8 +7,8 @@ import io.relais.cli.screens.Tty.Row;
 import io.relais.manager.Group;
 import io.relais.manager.GroupFiles;
 import io.relais.manager.Home;
+import io.relais.manager.InvalidInputException;
 import io.relais.manager.Scaleway;
-import io.relais.manager.WrongInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,7 +76,7 @@ record Form(Dialogs dialogs, String title) {
   private @Nullable String mistake(Home home, String name) {
     try {
       return new GroupFiles(home, name).exists() ? dialogs.say(Text.NAME_TAKEN) : null;
-    } catch (WrongInput _) {
+    } catch (InvalidInputException _) {
       return dialogs.say(Text.WRONG_NAME);
     }
   }

@@ -4,9 +4,9 @@ import io.relais.api.ApiFailure;
 import io.relais.cli.screens.Dialogs.Back;
 import io.relais.cli.screens.Tty.Row;
 import io.relais.cli.screens.Tty.Style;
-import io.relais.manager.Declined;
 import io.relais.manager.Dialog;
-import io.relais.manager.WrongInput;
+import io.relais.manager.InvalidInputException;
+import io.relais.manager.PlanDeclinedException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
@@ -83,12 +83,12 @@ final class Progress implements Dialog {
     }
     passwords.clear();
     Throwable failure = task.exceptionNow();
-    if (failure instanceof Declined) {
+    if (failure instanceof PlanDeclinedException) {
       throw new Back();
     }
     if (!(failure instanceof IOException
         || failure instanceof ApiFailure
-        || failure instanceof WrongInput)) {
+        || failure instanceof InvalidInputException)) {
       throw new IllegalStateException(title + " has failed", failure);
     }
     add("\n" + dialogs.withEntries(message(failure)), Style.BAD);

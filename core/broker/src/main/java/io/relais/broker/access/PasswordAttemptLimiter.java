@@ -1,0 +1,164 @@
+package io.relais.broker.access;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+
+/// Limits how many wrong passwords are checked for a user name from one address. The same user can
+/// still log in from other addresses.
+///
+/// Only different passwords count. A password that was wrong before is refused without a check. So
+/// a device with an old password costs nothing, and does not block other devices of this user
+/// behind the same address.
+///
+/// Instead of names and passwords, it stores 64-bit hashes with a random key.
+///
+/// Owner: its lock. Limits: [#KNOWN_MAX] pairs of name and address, divided fairly between
+/// addresses. None is forgotten early, because an attacker could cause that with other names.
+/// Instead, all further names from an address share one limit. It keeps the last [#KNOWN_MAX] of
+/// these addresses.
+public final class PasswordAttemptLimiter {
+  public enum Verdict {
+    /// Check the password, and call [#checked] with the result.
+    CHECK,
+    /// The password was wrong before.
+    WRONG,
+    TOO_MANY
+  }
+
+  static final long WINDOW_MILLIS = 600_000;
+  static final int KNOWN_MAX = 50_000;
+
+  private static final class Tried {
+    final String address;
+    final long sinceMillis;
+    long[] wrong = {};
+    final List<Long> underWay = new ArrayList<>(0);
+    final List<Long> postponed = new ArrayList<>(0); // each only once
+
+    Tried(String address, long sinceMillis) {
+      this.address = address;
+      this.sinceMillis = sinceMillis;
+    }
+
+    boolean wasWrong(long password) {
+      return Arrays.stream(wrong).anyMatch(one -> one == password);
+    }
+
+    /// @return false if this check is not under way here
+    boolean end(long password, boolean right) {
+      boolean wasUnderWay = underWay.remove((Long) password); // one of them
+      if (wasUnderWay) {
+        postponed.remove((Long) password);
+      }
+      if (wasUnderWay && !right && !wasWrong(password)) {
+        wrong = Arrays.copyOf(wrong, wrong.length + 1);
+        wrong[wrong.length - 1] = password;
+      }
+      return wasUnderWay;
+    }
+
+    /// @return false if this check is not under way here
+    boolean postpone(long password) {
+      boolean wasUnderWay = underWay.remove((Long) password);
+      if (wasUnderWay && !postponed.contains(password)) {
+        postponed.add(password);
+      }
+      return wasUnderWay;
+    }
+
+    Stream<Long> undecided() {
+      return Stream.concat(underWay.stream(), postponed.stream());
+    }
+
+    /// The number of different passwords that were wrong, or are still being checked.
+    long count() {
+      return wrong.length + undecided().distinct().filter(one -> !wasWrong(one)).count();
+    }
+  }
+
+  private final LinkedHashMap<Long, Tried> known = new LinkedHashMap<>(); // the oldest first
+  private final LinkedHashMap<String, Tried> overflow = new LinkedHashMap<>(); // by address
+  private final FairBudget room = new FairBudget(KNOWN_MAX); // in `known`
+  private final KeyedHash keyed = new KeyedHash();
+
+  /// The hash of one or more texts.
+  public long digest(String... parts) {
+    return keyed.shortOf(parts);
+  }
+
+  /// Call this before each check. So parallel attempts count too.
+  ///
+  /// @param who the hash of name and address
+  /// @param password the hash of the password and of the stored hash
+  /// @param most how many wrong passwords are checked within ten minutes
+  /// @param nowMillis a clock that never jumps
+  public synchronized Verdict begin(
+      long who, String address, long password, int most, long nowMillis) {
+    forget(nowMillis);
+    Tried tried =
+        known.containsKey(who) || room.take(address, 1)
+            ? known.computeIfAbsent(who, unused -> new Tried(address, nowMillis))
+            : overflow.computeIfAbsent(address, unused -> new Tried(address, nowMillis));
+    long guess = guess(who, password);
+    if (tried.wasWrong(guess)) {
+      return Verdict.WRONG;
+    }
+    // If many devices of a user connect with the same right password at once, it counts only once.
+    if (tried.undecided().noneMatch(one -> one == guess) && tried.count() >= most) {
+      return Verdict.TOO_MANY;
+    }
+    tried.underWay.add(guess);
+    return Verdict.CHECK;
+  }
+
+  /// Where names share a limit, the same password for another name is another guess.
+  private static long guess(long who, long password) {
+    return who ^ password;
+  }
+
+  public synchronized void checked(long who, String address, long password, boolean right) {
+    long guess = guess(who, password);
+    Tried own = known.get(who);
+    Tried shared = overflow.get(address);
+    if (own != null && own.end(guess, right)) {
+      if (own.count() == 0) {
+        known.remove(who);
+        room.giveBack(own.address, 1);
+      }
+    } else if (shared != null && shared.end(guess, right) && shared.count() == 0) {
+      overflow.remove(address);
+    }
+  }
+
+  /// In place of [#checked]. The password keeps counting until it is checked after another
+  /// [#begin].
+  synchronized void postpone(long who, String address, long password) {
+    long guess = guess(who, password);
+    Tried own = known.get(who);
+    Tried shared = overflow.get(address);
+    if ((own == null || !own.postpone(guess)) && shared != null) {
+      var unused = shared.postpone(guess);
+    }
+  }
+
+  private void forget(long nowMillis) {
+    while (isOldestOver(known, nowMillis)) {
+      room.giveBack(known.pollFirstEntry().getValue().address, 1);
+    }
+    while (isOldestOver(overflow, nowMillis) || overflow.size() >= KNOWN_MAX) {
+      overflow.pollFirstEntry();
+    }
+  }
+
+  private static boolean isOldestOver(SequencedMap<?, Tried> all, long nowMillis) {
+    return !all.isEmpty() && nowMillis - all.firstEntry().getValue().sinceMillis >= WINDOW_MILLIS;
+  }
+
+  synchronized int size() {
+    return known.size();
+  }
+}

@@ -1,0 +1,141 @@
+package io.relais.broker.administration;
+
+import io.relais.broker.connection.LoopParts;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.session.Session;
+import io.relais.broker.session.SessionRegistry;
+import io.relais.cluster.Lane;
+import io.relais.cluster.Store;
+import io.relais.storage.Command;
+import io.relais.storage.KeptSession;
+import io.relais.storage.KeptState;
+import io.relais.storage.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+
+/// Runs administrative requests on the applier or on the sessions' loops. The futures complete on
+/// this executor's thread or on a loop, so their callbacks must not block.
+///
+/// Owner: the broker. Any thread may submit requests.
+public final class AdminExecutor implements AutoCloseable {
+  private final SessionRegistry directory;
+  private final List<LoopParts> loops;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("relais-desk").factory());
+  private final Lane lane; // used only on this executor's thread
+
+  public AdminExecutor(Store store, SessionRegistry directory, List<LoopParts> loops) {
+    this.directory = directory;
+    this.loops = loops;
+    this.lane = store.lane(this::execute);
+  }
+
+  private void execute(Runnable task) {
+    try {
+      thread.execute(task);
+    } catch (RejectedExecutionException e) {
+      // Callers that wait for a response notice the shutdown when their connection closes.
+      throw new IllegalStateException("The broker ends", e);
+    }
+  }
+
+  public CompletableFuture<Outcome> submit(Command command) {
+    var answer = new CompletableFuture<Outcome>();
+    execute(
+        () -> {
+          lane.submit(command, answer::complete);
+          lane.flush();
+        });
+    return answer;
+  }
+
+  /// Queries the state. In a cluster, the result may not reflect commands that are still pending.
+  public <T> CompletableFuture<T> askState(Function<KeptState, T> question) {
+    var answer = new CompletableFuture<T>();
+    execute(
+        () -> {
+          lane.lookNow(question, answer::complete);
+          lane.flush();
+        });
+    return answer;
+  }
+
+  /// The stored sessions of these clients, by client id. Clients without one are left out.
+  public CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
+    return askState(
+        state -> {
+          Map<String, KeptSession> found = new HashMap<>();
+          for (String id : clientIds) {
+            KeptSession session = state.keptSession(id);
+            if (session != null) {
+              found.put(id, session);
+            }
+          }
+          return found;
+        });
+  }
+
+  /// Queries the sessions of these clients, each on its loop. Disconnected clients are omitted.
+  public <T> CompletableFuture<Map<String, T>> askSessions(
+      List<String> clientIds, Function<Session, T> question) {
+    Map<Loop, List<Session>> byLoop = new HashMap<>();
+    for (String id : clientIds) {
+      Session session = directory.get(id);
+      if (session != null) {
+        byLoop.computeIfAbsent(session.loop(), absent -> new ArrayList<>()).add(session);
+      }
+    }
+    CompletableFuture<Map<String, T>> all = CompletableFuture.completedFuture(new HashMap<>());
+    for (Map.Entry<Loop, List<Session>> one : byLoop.entrySet()) {
+      CompletableFuture<Map<String, T>> ofLoop =
+          CompletableFuture.supplyAsync(
+              () -> {
+                Map<String, T> answers = new HashMap<>();
+                for (Session session : one.getValue()) {
+                  if (session.isOpen()) {
+                    answers.put(session.clientId(), question.apply(session));
+                  }
+                }
+                return answers;
+              },
+              one.getKey().eventLoop());
+      all =
+          all.thenCombine(
+              ofLoop,
+              (before, more) -> {
+                Map<String, T> sum = new HashMap<>(before);
+                sum.putAll(more);
+                return sum;
+              });
+    }
+    return all;
+  }
+
+  /// Runs a query on every loop and concatenates the results.
+  public <T> CompletableFuture<List<T>> askLoops(Function<LoopParts, List<T>> question) {
+    CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());
+    for (LoopParts parts : loops) {
+      all =
+          all.thenCombine(
+              CompletableFuture.supplyAsync(() -> question.apply(parts), parts.loop().eventLoop()),
+              (before, more) -> {
+                List<T> sum = new ArrayList<>(before);
+                sum.addAll(more);
+                return sum;
+              });
+    }
+    return all;
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+  }
+}

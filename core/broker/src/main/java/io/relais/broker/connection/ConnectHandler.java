@@ -1,0 +1,461 @@
+package io.relais.broker.connection;
+
+import io.relais.broker.BrokerSettings;
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Grant;
+import io.relais.broker.access.Interception;
+import io.relais.broker.access.Policy;
+import io.relais.broker.client.ConnectionControl;
+import io.relais.broker.client.ConnectionTrace;
+import io.relais.broker.client.PauseReason;
+import io.relais.broker.count.Counter;
+import io.relais.broker.events.ConnectionReports;
+import io.relais.broker.forwarding.RemoteNodes;
+import io.relais.broker.listener.Peer;
+import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.Outbox;
+import io.relais.broker.rewrite.Rewrites;
+import io.relais.broker.session.LiveRules;
+import io.relais.broker.session.Session;
+import io.relais.broker.tenant.MountedMessages;
+import io.relais.broker.tenant.Tenant;
+import io.relais.cluster.Store;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.Mount;
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketDecoder;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Topics;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles CONNECT, up to CONNACK. Read this class from top to bottom: it checks limits, then
+/// whether the client may connect ([Admission]), then its will, then claims its session
+/// ([SessionClaim]), and finally sends CONNACK. Each step starts the next one. Some steps are
+/// asynchronous.
+///
+/// Owner: the connection's loop, until CONNACK or the end of the connection.
+final class ConnectHandler {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectHandler.class);
+
+  /// Some clients, like Paho Python, fail at a larger Maximum Packet Size.
+  private static final long ANNOUNCED_BYTES_MAX = 268_435_455;
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final BrokerSettings settings;
+  private final LiveRules rules;
+  private final Store store;
+  private final RemoteNodes remote;
+  private final ConnectionReports reports;
+  private final LoopConnections connections;
+  private final Loop loop;
+  private final Connection connection;
+  private final Peer peer;
+  private final Lifecycle life;
+  private final Admission admission;
+  private final PacketReader reader;
+  private final ConnectionTrace trace;
+  private Packet.Connect connect;
+
+  ConnectHandler(
+      Loop loop,
+      Connection connection,
+      Packet.Connect connect,
+      BrokerSettings settings,
+      LiveRules rules,
+      Store store,
+      RemoteNodes remote,
+      ConnectionReports reports,
+      LoopConnections connections) {
+    this.settings = settings;
+    this.rules = rules;
+    this.store = store;
+    this.remote = remote;
+    this.reports = reports;
+    this.connections = connections;
+    this.loop = loop;
+    this.connection = connection;
+    this.peer = connection.peer();
+    this.life = connection.life();
+    this.admission = connection.admission();
+    this.reader = connection.reader();
+    this.trace = connection.trace();
+    this.connect = connect;
+  }
+
+  /// The unverified identity that the client claims in CONNECT.
+  static Client client(Packet.Connect said, String clientId, Peer peer) {
+    return new Client(
+        clientId,
+        null,
+        said.version(),
+        peer.address(),
+        peer.certificate(),
+        peer.listener().name(),
+        peer.mayBeAnonymous(),
+        Grant.NONE,
+        peer.forwarded());
+  }
+
+  /// The unverified identity from this CONNECT. The client ID may be empty.
+  Client asking() {
+    return client(connect, connect.clientId(), peer);
+  }
+
+  // ---- limits
+
+  void begin() {
+    if (!reader.holdBesides(peer.listener().transport().strangerBytes() + heapBytes())) {
+      return;
+    }
+    Packet.Will will = connect.will();
+    String problem = problemWithId(connect.clientId());
+    if (connection.isOfBridge()) {
+      admission.ask(reports.attached(asking(), connect), connect, peer);
+    } else if (settings.mqtt().redirectTo() != null) {
+      redirect(settings.mqtt().redirectTo(), settings.mqtt().redirectForGood());
+    } else if (store.isDraining()) {
+      life.sendAway();
+    } else if (connections.countOfNode() > settings.limits().connections()) {
+      life.refuse(
+          ReasonCode.QUOTA_EXCEEDED,
+          "The limit of " + settings.limits().connections() + " connections is reached");
+    } else if (problem != null) {
+      life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem); // [MQTT-3.1.3-8]
+    } else if (will != null && !isTopicName(will.topic())) {
+      life.refuse(ReasonCode.TOPIC_NAME_INVALID, "the will's topic is not one to publish to");
+    } else if (will != null && settings.mqtt().refusesControlCharacters() && !isPortable(will)) {
+      life.refuse(
+          ReasonCode.TOPIC_NAME_INVALID, "in the will, " + BrokerSettings.CONTROL_CHARACTERS);
+    } else if (will != null && will.qos() > settings.mqtt().maxQos()) { // [MQTT-3.2.2-12]
+      life.refuse(
+          ReasonCode.QOS_NOT_SUPPORTED,
+          "the will's QoS is above the maximum " + settings.mqtt().maxQos());
+    } else {
+      Client asking = client(connect, isUnnamed() ? assignedId() : connect.clientId(), peer);
+      trace.onRenamed(asking);
+      admission.ask(reports.attached(asking, connect), connect, peer);
+    }
+  }
+
+  private @Nullable String problemWithId(String id) {
+    if (id.startsWith(ConnectionControl.BRIDGE_PREFIX)) {
+      return "client IDs that begin with "
+          + ConnectionControl.BRIDGE_PREFIX
+          + " belong to the bridges of this broker";
+    }
+    return id.getBytes(StandardCharsets.UTF_8).length > settings.limits().clientIdBytes()
+        ? "the client id is longer than %d bytes (limits.client-id-bytes)"
+            .formatted(settings.limits().clientIdBytes())
+        : null;
+  }
+
+  /// An estimate of the memory that CONNECT needs: text can need two bytes for each byte in the
+  /// packet, and each property is an object.
+  private int heapBytes() {
+    Packet.Will will = connect.will();
+    int properties =
+        connect.properties().entries().size()
+            + (will == null ? 0 : will.properties().entries().size());
+    return 2 * PacketEncoder.size(connect, connect.version()) + 100 * properties;
+  }
+
+  private void redirect(String reference, boolean forGood) {
+    life.refuse(
+        forGood ? ReasonCode.SERVER_MOVED : ReasonCode.USE_ANOTHER_SERVER,
+        "served elsewhere",
+        Properties.builder().add(Property.SERVER_REFERENCE, reference));
+  }
+
+  private static boolean isPortable(Packet.Will will) {
+    return Topics.isPortable(will.topic()) && Topics.isPortable(will.properties());
+  }
+
+  private boolean isTopicName(String topic) {
+    return Topics.problemWithName(topic) == null
+        && Topics.levels(topic) <= settings.limits().topicLevels();
+  }
+
+  /// Whether the broker must choose the client ID. The decoder has checked that this version allows
+  /// it. [MQTT-3.1.3-6]
+  private boolean isUnnamed() {
+    return connect.clientId().isEmpty();
+  }
+
+  /// A name with 128 random bits in 22 characters. [MQTT-3.2.2-16]
+  private static String assignedId() {
+    byte[] bits = new byte[16];
+    RANDOM.nextBytes(bits);
+    return "relais-"
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(bits).replace('-', '.');
+  }
+
+  // ---- the will
+
+  void onAdmitted() {
+    Client client = client();
+    // The listener may have replaced the client ID with the user name.
+    String problem =
+        rules.tenancy().settings().withUsernameAsId().contains(client.listener())
+            ? problemWithId(client.ownId())
+            : null;
+    if (problem != null) {
+      life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem);
+      return;
+    }
+    Packet.Will said = connect.will();
+    if (said == null) {
+      takeSession(null);
+      return;
+    }
+    Packet.Will will = rewritten(said, client);
+    if (will == null || !isForClients(will.topic())) {
+      onWillVerdict(Policy.Verdict.DENY);
+      return;
+    }
+    Tenant tenant = admission.tenant();
+    if (tenant != null && !tenant.hasReserveLeft()) {
+      leaveWillOut("its tenant stores twice its limit");
+      return;
+    }
+    if (!isPortable(will)) {
+      loop.onControlCharacters(client.clientId(), will.topic());
+    }
+    connect = withWill(will);
+    Policy.Verdict verdict =
+        rules
+            .policy()
+            .mayPublish(
+                client,
+                will.topic(),
+                will.qos(),
+                will.retain(),
+                later -> life.whileOpening(opening -> opening.onWillVerdict(later)));
+    if (verdict != Policy.Verdict.LATER) {
+      onWillVerdict(verdict);
+    }
+  }
+
+  private Client client() {
+    Client known = admission.client();
+    if (known == null) {
+      throw new IllegalStateException("Nobody asked to connect");
+    }
+    return known;
+  }
+
+  /// @return null if a rule applies to the topic but cannot rewrite it
+  private Packet.@Nullable Will rewritten(Packet.Will will, Client by) {
+    Mount mount = by.mount();
+    return switch (rules.rewrites().now().ofTopic(will.topic(), by)) {
+      case Rewrites.Outcome.Same() -> will;
+      case Rewrites.Outcome.Other(String topic, int unused) ->
+          Topics.levels(topic) > settings.limits().topicLevels()
+              ? null
+              : new Packet.Will(
+                  topic,
+                  will.payload(),
+                  will.qos(),
+                  will.retain(),
+                  mount != null
+                      ? MountedMessages.withResponse(will.properties(), mount::mounted)
+                      : will.properties());
+      case Rewrites.Outcome.Refused unused -> null;
+    };
+  }
+
+  /// Whether clients may publish to this topic.
+  private static boolean isForClients(String topic) {
+    boolean misshapen = topic.startsWith(DelayedTopic.PREFIX) && DelayedTopic.parse(topic) == null;
+    return !misshapen && !Topics.isReserved(topic);
+  }
+
+  private Packet.Connect withWill(Packet.@Nullable Will will) {
+    return new Packet.Connect(
+        connect.version(),
+        connect.bridge(),
+        connect.cleanStart(),
+        connect.keepAliveSeconds(),
+        connect.properties(),
+        connect.clientId(),
+        will,
+        connect.username(),
+        connect.password());
+  }
+
+  /// A client that may not publish its will connects without a will.
+  private void onWillVerdict(Policy.Verdict verdict) {
+    Packet.Will will = connect.will();
+    Interception interception = rules.interception().get();
+    if (verdict == Policy.Verdict.FAILED) {
+      life.closeUndecided(ConnectionControl.POLICY_FAILED);
+    } else if (verdict != Policy.Verdict.ALLOW) {
+      leaveWillOut("it may not publish to that topic");
+    } else if (will != null && interception != null && interception.wants(will.topic())) {
+      Message message = SessionClaim.stored(will, client().clientId()).message();
+      interception.intercept(
+          client(),
+          message,
+          connection.payloadBytesMax(),
+          result -> life.whileOpening(opening -> opening.onWillIntercepted(result, will)));
+    } else {
+      takeSession(will);
+    }
+  }
+
+  private void onWillIntercepted(Interception.Result result, Packet.Will said) {
+    switch (result) {
+      case Interception.Failed failed -> life.closeUndecided(failed.why());
+      case Interception.Refused refused -> leaveWillOut(refused.why());
+      case Interception.Passed(Message message) -> {
+        List<Properties.Entry> all =
+            new ArrayList<>(PacketDecoder.trustedProperties(message.properties()).entries());
+        said.properties().entries().stream().filter(SessionClaim::isAboutTime).forEach(all::add);
+        takeSession(
+            new Packet.Will(
+                message.topic(),
+                message.payload(),
+                message.qos(),
+                message.retain(),
+                Properties.of(all)));
+      }
+    }
+  }
+
+  private void leaveWillOut(String why) {
+    LOG.debug("The will of {} is left out: {}", connection, why);
+    trace.note("its will is left out: " + why);
+    loop.counters().increment(Counter.PUBLISH_REFUSED);
+    connect = withWill(null);
+    takeSession(null);
+  }
+
+  // ---- the session
+
+  /// @param will the will to store. The session's later policy checks use the will as it was before
+  ///   interception
+  private void takeSession(Packet.@Nullable Will will) {
+    if (store.silentMillis() >= Connection.CONNECT_STORE_MILLIS) {
+      life.refuseForMaintenance(ReasonCode.SERVER_UNAVAILABLE, Connection.NO_MAJORITY);
+      return;
+    }
+    long expiry = expirySeconds();
+    boolean persistent = !connect.cleanStart() || expiry != 0;
+    if (admission.refuseIfTenantIsFull(client().clientId(), persistent)) {
+      return;
+    }
+    Session session = connection.newSession(connect, client(), persistent, expiry);
+    connection.claim().take(session, withWill(will), this);
+  }
+
+  /// The expiry that the client requests, up to the limit.
+  private long expirySeconds() {
+    long asked =
+        connect.version().isV5()
+            ? connect.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, 0)
+            : connect.cleanStart() ? 0 : Command.NEVER;
+    return connection.isOfBridge()
+        ? asked
+        : Math.min(asked, settings.limits().sessionExpiry().toSeconds());
+  }
+
+  void onSessionRefused(Outcome.Refused refused) {
+    loop.counters().increment(Counter.STORE_REFUSED_CONNECTS);
+    life.refuse(refused.reason(), refused.why());
+  }
+
+  // ---- CONNACK
+
+  /// The client has its session.
+  ///
+  /// @param present whether the store had a session of this client
+  void onSession(Session session, boolean present) {
+    if (admission.refuseIfBannedSince()) {
+      return;
+    }
+    life.onOpen();
+    admission.onOpen();
+    trace.onOpen();
+    loop.counters().increment(Counter.CONNECTIONS_ACCEPTED);
+    int keepAlive = keepAliveSeconds();
+    Properties properties =
+        connect.version().isV5() ? properties(session, keepAlive) : Properties.NONE;
+    if (!connection.replies().answer(new Packet.Connack(present, ReasonCode.SUCCESS, properties))) {
+      life.closeUnanswered();
+      return;
+    }
+    if (store.isShared() && session.subscriptions().count() > 0) {
+      // A QoS 0 message that is published on another node after CONNACK must reach this client.
+      Outbox out = connection.outbox();
+      out.hold();
+      remote.afterAllKnow(false, loop, out::resume);
+    }
+    connection.deadlines().onOpen(keepAlive);
+    if (keepAlive == 0) {
+      connection.probeWhileSilent();
+    }
+    reports.onConnected(
+        loop, session.client(), connect.cleanStart(), keepAlive, connection.isOfBridge());
+    if (reader.onOpen(peer.listener().maximumPacketBytes())) {
+      session.outbound().drain();
+      reader.resume(PauseReason.ANSWER);
+    }
+  }
+
+  /// The keep-alive time of the client, up to the limit. Only MQTT 5.0 can tell the client about a
+  /// lower value.
+  private int keepAliveSeconds() {
+    int said = connect.keepAliveSeconds();
+    int most = (int) settings.limits().keepAlive().toSeconds();
+    boolean tooLong = most > 0 && (said == 0 || said > most);
+    return tooLong && connect.version().isV5() ? most : said;
+  }
+
+  private Properties properties(Session session, int keepAliveSeconds) {
+    Properties.Builder properties = Properties.builder();
+    long expiry = connect.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, 0);
+    if (session.expirySeconds() != expiry) {
+      properties.add(Property.SESSION_EXPIRY_INTERVAL, session.expirySeconds());
+    }
+    if (settings.limits().receiveMaximum() < 65_535) {
+      properties.add(Property.RECEIVE_MAXIMUM, settings.limits().receiveMaximum());
+    }
+    if (settings.mqtt().maxQos() < 2) { // [MQTT-3.2.2-9]
+      properties.add(Property.MAXIMUM_QOS, settings.mqtt().maxQos());
+    }
+    properties.add(
+        Property.MAXIMUM_PACKET_SIZE,
+        Math.min(peer.listener().maximumPacketBytes(), ANNOUNCED_BYTES_MAX));
+    if (isUnnamed()) { // [MQTT-3.1.3-7]
+      properties.add(Property.ASSIGNED_CLIENT_IDENTIFIER, session.client().ownId());
+    }
+    if (settings.limits().topicAlias() > 0) {
+      properties.add(Property.TOPIC_ALIAS_MAXIMUM, settings.limits().topicAlias());
+    }
+    if (keepAliveSeconds != connect.keepAliveSeconds()) {
+      properties.add(Property.SERVER_KEEP_ALIVE, keepAliveSeconds);
+    }
+    if (settings.mqtt().responseInformation() != null
+        && connect.properties().intValue(Property.REQUEST_RESPONSE_INFORMATION, 0) == 1) {
+      String prefix = settings.mqtt().responseInformation();
+      String own = (prefix.endsWith("/") ? prefix : prefix + "/") + session.client().ownId();
+      properties.add(Property.RESPONSE_INFORMATION, own); // [MQTT-3.1.2-28]
+    }
+    admission.addTo(properties);
+    return properties.build();
+  }
+}

@@ -1,0 +1,178 @@
+package io.relais.broker.forwarding;
+
+import io.relais.broker.loop.Loop;
+import io.relais.broker.routing.Delivery;
+import io.relais.broker.routing.RemoteSubscriber;
+import io.relais.storage.table.ByteWriter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Forwards one loop's QoS 1 messages over the direct links when only transient sessions subscribe
+/// to them. Each node gets one frame per turn and confirms it. Messages that are not confirmed in
+/// time must go through the log. By then the node would ignore the frame, see [RemoteNode#takes].
+///
+/// Owner: the loop. Limits: [#BYTES_MAX] bytes in [#TURNS_MAX] turns may await confirmation.
+public final class DirectForwarder {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectForwarder.class);
+
+  private static final long BYTES_MAX = 8 << 20;
+  private static final int TURNS_MAX = 1_024;
+
+  /// On a slow network, a larger message would not arrive in time.
+  private static final int PAYLOAD_BYTES_MAX = 64 * 1024;
+
+  private static final long LOOKS_EACH_MILLIS = 50;
+
+  /// Receives the outcome of each forwarded message, in message order.
+  public interface Sender {
+    /// @param isConfirmed whether all target nodes have passed the message to their subscribers
+    void onSettled(boolean isConfirmed);
+  }
+
+  private record PendingForward(RemoteSubscriber[] nodes, Sender sender) {}
+
+  /// The messages of one turn.
+  private static final class Turn {
+    final long number;
+    final List<PendingForward> messages = new ArrayList<>();
+    final Map<String, RemoteSubscriber> missing = new HashMap<>(); // nodes yet to confirm
+    long bytes;
+    long sentNanos;
+
+    Turn(long number) {
+      this.number = number;
+    }
+
+    boolean isOverdue() {
+      boolean mayAnswer = missing.values().stream().anyMatch(RemoteSubscriber::confirms);
+      return System.nanoTime() - sentNanos
+          > (mayAnswer ? Barrier.PATIENCE_NANOS : Barrier.PROMISE_NANOS);
+    }
+
+    boolean isConfirmedBy(RemoteSubscriber[] nodes) {
+      for (RemoteSubscriber node : nodes) {
+        if (missing.containsKey(node.name())) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private final Loop loop;
+  private final ArrayDeque<Turn> sent = new ArrayDeque<>(0);
+  private final Map<RemoteSubscriber, ByteWriter> frames = new HashMap<>(); // of this turn
+  private @Nullable Turn current;
+  private long number = System.nanoTime(); // must not match responses to an earlier process
+  private long bytes;
+  private boolean hasFailed; // after a timeout, the node ignores all frames still in flight
+  private boolean looks;
+
+  DirectForwarder(Loop loop) {
+    this.loop = loop;
+  }
+
+  public boolean hasRoomFor(Delivery message) {
+    return !hasFailed
+        && bytes < BYTES_MAX
+        && sent.size() < TURNS_MAX
+        && message.payloadBytes() <= PAYLOAD_BYTES_MAX;
+  }
+
+  /// Sends the loop's current message at the end of the turn.
+  public void add(Delivery message, RemoteSubscriber[] nodes, Sender sender) {
+    Turn turn = current;
+    if (turn == null) {
+      turn = new Turn(++number);
+      current = turn;
+      loop.arm();
+    }
+    for (RemoteSubscriber node : nodes) {
+      ByteWriter frame = frames.get(node);
+      if (frame == null) {
+        frame = Frame.CROSSING.begin().variable(loop.index()).u8(number).u8(unconfirmedBy(node));
+        frames.put(node, frame);
+        turn.missing.put(node.name(), node);
+      }
+      message.writeForNode(frame);
+    }
+    turn.messages.add(new PendingForward(nodes, sender));
+    int size = message.message().bytes();
+    turn.bytes += size;
+    bytes += size;
+  }
+
+  /// The last turn that a node has not confirmed; 0: none.
+  private long unconfirmedBy(RemoteSubscriber node) {
+    if (current != null && current.missing.containsKey(node.name())) {
+      return number; // on a link that has broken within this turn
+    }
+    for (Turn turn : sent.reversed()) {
+      if (turn.missing.containsKey(node.name())) {
+        return turn.number;
+      }
+    }
+    return 0;
+  }
+
+  /// Called at the end of a turn.
+  void flush() {
+    Turn turn = current;
+    if (turn == null) {
+      return;
+    }
+    current = null;
+    frames.forEach((node, frame) -> node.send(frame.copy()));
+    frames.clear();
+    turn.sentNanos = System.nanoTime();
+    sent.add(turn);
+    lookLater();
+  }
+
+  void onConfirmed(RemoteSubscriber node, long confirmed) {
+    for (Turn turn : sent) {
+      if (turn.number == confirmed) {
+        turn.missing.remove(node.name(), node);
+        break;
+      }
+    }
+    settle();
+  }
+
+  private void settle() {
+    loop.updateTime();
+    while (!sent.isEmpty() && (sent.element().missing.isEmpty() || sent.element().isOverdue())) {
+      Turn turn = sent.remove();
+      bytes -= turn.bytes;
+      hasFailed |= !turn.missing.isEmpty();
+      for (var one : turn.messages) {
+        try {
+          one.sender.onSettled(turn.isConfirmedBy(one.nodes));
+        } catch (RuntimeException e) { // must not hold up the other publishers
+          LOG.error("A message is not acknowledged because of an internal error", e);
+        }
+      }
+    }
+    hasFailed &= bytes > 0;
+  }
+
+  private void lookLater() {
+    if (!looks && !sent.isEmpty()) {
+      looks = true;
+      var unused = loop.eventLoop().schedule(this::look, LOOKS_EACH_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void look() {
+    looks = false;
+    lookLater();
+    settle();
+  }
+}

@@ -1,0 +1,58 @@
+package io.relais.broker.forwarding;
+
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Message;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/// Unconfirmed messages for shared group members on another node. They reach that node through the
+/// log and are kept until it confirms receipt. If it fails first, members on other nodes get them.
+///
+/// Owner: any thread. Limits: [#BYTES_MAX]. If the node falls further behind, the oldest messages
+/// are forgotten here.
+public final class UnconfirmedMessages {
+  private static final long BYTES_MAX = 16 << 20;
+
+  /// @param position of the command that published the message. It is the same on all nodes
+  /// @param group the shared group of which one member gets the message
+  public record Entry(long position, Message message, SubscriptionFilter group) {}
+
+  private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
+  private long bytes;
+  private long reached; // the position up to which the node has all messages
+  private boolean open = true; // the link to the node
+
+  /// @return false if there is no link to the node, so its failure would go undetected
+  synchronized boolean add(Entry one) {
+    if (open && one.position > reached) {
+      entries.add(one);
+      bytes += one.message.bytes();
+      while (bytes > BYTES_MAX) {
+        removeFirst();
+      }
+    }
+    return open;
+  }
+
+  synchronized void onReached(long position) {
+    reached = Math.max(reached, position);
+    while (!entries.isEmpty() && entries.getFirst().position <= reached) {
+      removeFirst();
+    }
+  }
+
+  private void removeFirst() {
+    bytes -= entries.removeFirst().message.bytes();
+  }
+
+  /// Called when the link has closed.
+  ///
+  /// @return the messages that the node may not have received
+  synchronized List<Entry> close() {
+    open = false;
+    List<Entry> left = List.copyOf(entries);
+    entries.clear();
+    bytes = 0;
+    return left;
+  }
+}

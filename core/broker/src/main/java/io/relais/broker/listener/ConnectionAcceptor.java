@@ -1,0 +1,173 @@
+package io.relais.broker.listener;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.AttributeKey;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.TokenBucket;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles accepted connections of a listener. It counts them, refuses those above the limits, and
+/// pauses if the system cannot accept more, or while [#WAITING_MAX] clients wait for their TLS
+/// handshake. Refused connections are closed properly, see [LingeringClose]. If there are more than
+/// [#FAREWELLS_MAX] of these, further ones are closed at once.
+///
+/// Owner: the acceptor's loop. All loops change the numbers of open and waiting connections.
+@ChannelHandler.Sharable // by the sockets of one listener
+final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionAcceptor.class);
+
+  /// Marks a connection that is refused.
+  static final AttributeKey<Refusal> REFUSED =
+      AttributeKey.valueOf(ConnectionAcceptor.class, "refused");
+
+  static final int WAITING_MAX = 1_024;
+  static final long PAUSE_MILLIS = 500;
+  private static final int FAREWELLS_MAX = 256;
+
+  /// The current limits. Only the acceptor uses the bucket.
+  private record Terms(ListenerSettings settings, @Nullable TokenBucket rate) {}
+
+  private volatile Terms terms;
+  private final ListenerCounters counters;
+  private final Clock clock;
+  private final BooleanSupplier isHeld;
+  private final Interval errorLog;
+  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger farewells = new AtomicInteger();
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final List<ChannelHandlerContext> sockets = new CopyOnWriteArrayList<>();
+  private final Set<ChannelHandlerContext> pausing = new HashSet<>();
+
+  ConnectionAcceptor(
+      ListenerSettings settings, ListenerCounters counters, Clock clock, BooleanSupplier isHeld) {
+    this.isHeld = isHeld;
+    this.counters = counters;
+    this.clock = clock;
+    errorLog = new Interval(clock, Duration.ofMinutes(1));
+    this.terms = terms(settings);
+  }
+
+  private Terms terms(ListenerSettings settings) {
+    int perSecond = settings.connectionsPerSecond();
+    return new Terms(settings, perSecond == 0 ? null : TokenBucket.perSecond(clock, perSecond));
+  }
+
+  /// Changes the limits for new connections. Any thread.
+  void change(ListenerSettings settings) {
+    terms = terms(settings);
+  }
+
+  int open() {
+    return open.get();
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    sockets.add(ctx);
+    acceptOrPause(ctx);
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    sockets.remove(ctx);
+  }
+
+  /// Counts the clients that wait in a [TlsQueue]. Any thread.
+  void addWaiting(int change) {
+    int before = waiting.getAndAdd(change);
+    if ((before < WAITING_MAX) != (before + change < WAITING_MAX)) {
+      reconsider();
+    }
+  }
+
+  /// Any thread.
+  void reconsider() {
+    sockets.forEach(socket -> socket.executor().execute(() -> acceptOrPause(socket)));
+  }
+
+  private void acceptOrPause(ChannelHandlerContext socket) {
+    socket
+        .channel()
+        .config()
+        .setAutoRead(
+            waiting.get() < WAITING_MAX && !pausing.contains(socket) && !isHeld.getAsBoolean());
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext ctx, Object message) {
+    Channel accepted = (Channel) message;
+    counters.countAccepted();
+    Terms now = terms;
+    TokenBucket rate = now.rate;
+    if (rate != null && !rate.take()) {
+      refuse(ctx, accepted, Refusal.RATE);
+    } else if (open.get() >= now.settings.maximumConnections()) {
+      refuse(ctx, accepted, Refusal.LIMIT);
+    } else {
+      DescriptorGap.keepBehind(accepted);
+      open.incrementAndGet();
+      accepted.closeFuture().addListener(unused -> open.decrementAndGet());
+      ctx.fireChannelRead(accepted);
+    }
+  }
+
+  private void refuse(ChannelHandlerContext ctx, Channel accepted, Refusal refusal) {
+    counters.count(refusal);
+    LOG.debug(
+        "listener {}: {} refused: {}", terms.settings.name(), accepted.remoteAddress(), refusal);
+    if (farewells.get() >= FAREWELLS_MAX) {
+      accepted.unsafe().closeForcibly();
+      return;
+    }
+    farewells.incrementAndGet();
+    accepted.closeFuture().addListener(unused -> farewells.decrementAndGet());
+    accepted.attr(REFUSED).set(refusal);
+    ctx.fireChannelRead(accepted);
+  }
+
+  /// If the system cannot accept a connection, it stays in the queue, and the next attempt would
+  /// come at once.
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    counters.count(Refusal.ACCEPT);
+    if (errorLog.tryStart()) {
+      String message = String.valueOf(cause.getMessage());
+      if (message.contains("Too many open files")) {
+        LOG.error(
+            "listener {}: connections have to wait, because the process has reached its limit of"
+                + " open files ({} are open); raise it with `ulimit -n`, or with LimitNOFILE for a"
+                + " service",
+            terms.settings.name(),
+            open.get());
+      } else {
+        LOG.error("listener {}: cannot accept connections: {}", terms.settings.name(), cause);
+      }
+    }
+    if (pausing.add(ctx)) {
+      acceptOrPause(ctx);
+      var unused =
+          ctx.executor()
+              .schedule(
+                  () -> {
+                    pausing.remove(ctx);
+                    acceptOrPause(ctx);
+                  },
+                  PAUSE_MILLIS,
+                  TimeUnit.MILLISECONDS);
+    }
+  }
+}

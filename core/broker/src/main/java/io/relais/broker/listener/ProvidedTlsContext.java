@@ -1,0 +1,36 @@
+package io.relais.broker.listener;
+
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.relais.formats.tls.CipherSuites;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/// The `SSLContext` of a program, whose own trust managers check clients.
+record ProvidedTlsContext(SslContext context) implements TlsContexts {
+  static ProvidedTlsContext of(SSLContext given, TlsSettings settings) {
+    return new ProvidedTlsContext(
+        new JdkSslContext(
+            given,
+            false,
+            CipherSuites.chosen(settings.ciphers()),
+            SupportedCipherSuiteFilter.INSTANCE,
+            null,
+            TlsContexts.clientAuth(settings),
+            settings.versions().toArray(String[]::new),
+            false));
+  }
+
+  @Override
+  public @Nullable X509Certificate trustedClient(SSLSession session) {
+    try {
+      return (X509Certificate) session.getPeerCertificates()[0];
+    } catch (SSLPeerUnverifiedException e) { // it is optional, or the handshake would have failed
+      return null;
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package io.relais.broker.loop;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Applies backpressure to messages that the applier or other nodes pass to the loops. These
+/// producers cannot be paused like a socket, so their threads block here.
+///
+/// Owner: any thread except a loop. Limits: [#KIB_MAX].
+public final class LoopBackpressure {
+  private static final int KIB_MAX = 32 * 1024;
+  private static final long LOOKS_EACH_MILLIS = 2;
+
+  private final Semaphore room = new Semaphore(KIB_MAX);
+
+  /// Waits until there is room, and passes a task to a loop.
+  ///
+  /// @param bytes the size of the messages that the task delivers
+  public void execute(Loop loop, long bytes, Runnable task) {
+    int size = (int) Math.min(KIB_MAX, bytes / 1024 + 1);
+    room.acquireUninterruptibly(size);
+    loop.eventLoop()
+        .execute(
+            () -> {
+              try {
+                task.run();
+              } finally {
+                release(loop, size);
+              }
+            });
+  }
+
+  /// Messages still count while they wait for another loop that cannot keep up.
+  private void release(Loop loop, int size) {
+    if (loop.isAhead()) {
+      var unused =
+          loop.eventLoop()
+              .schedule(() -> release(loop, size), LOOKS_EACH_MILLIS, TimeUnit.MILLISECONDS);
+    } else {
+      room.release(size);
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.relais.broker.outbound;
+
+/// Limits the QoS 1 and 2 messages in flight to about what a client reads in half a second, or in
+/// twice its latency. SUBACK and PINGRESP cannot overtake what was written before, so more messages
+/// would only delay them.
+///
+/// The *latency* is how long the client takes to acknowledge a message that has no others in front
+/// of it. It is short for a slow reader, whose acknowledgements are late only because of a queue.
+/// It is long for a distant client, and for a consumer that acknowledges after its work. These two
+/// need many messages in flight to keep up.
+///
+/// Only messages sent after the latest acknowledged message count toward the limit. The client has
+/// read the earlier messages, even if it never acknowledges them.
+///
+/// Owner: the session's loop.
+final class InFlightPacer {
+  /// The minimum limit, equal to Mosquitto's in-flight limit.
+  static final int LEAST = 20;
+
+  static final long SILENCE_MILLIS = 1_000;
+
+  private static final long INTERVAL_MILLIS_MIN = 250;
+  private static final long HEAD_BYTES = 32; // header size of a typical PUBLISH
+
+  /// A probe stops the flow for one round trip, so probes are this many round trips apart.
+  private static final int ROUND_TRIPS_PER_PROBE = 10;
+
+  private int sent; // these two may overflow, because only their difference counts
+  private int answered;
+  private long sentBytes;
+  private long answeredBytes;
+  private int limit = LEAST;
+  private long limitBytes; // applies only beyond `LEAST` messages
+  private int granted; // raised limit for a client that sends no acks
+  private long silentSinceMillis;
+
+  private int answersInInterval;
+  private long intervalBeginBytes;
+  private long intervalBeginMillis;
+
+  private long lastAnswerMillis;
+  private long latencyMillis;
+  private boolean isProbing; // the next message waits until it has no others in front of it
+  private long nextProbeMillis;
+
+  /// How many more messages may be sent, provided that they stay within the byte limit.
+  int room() {
+    return Math.max(0, Math.max(measuredLimit(), granted) - (sent - answered));
+  }
+
+  /// Whether the measured limit has room, ignoring any increase by [#onWaited].
+  boolean hasMeasuredRoom() {
+    return sent - answered < measuredLimit();
+  }
+
+  private int measuredLimit() {
+    if (isProbing) {
+      return 1;
+    }
+    return sentBytes - answeredBytes < limitBytes ? limit : LEAST;
+  }
+
+  void onSent(Window.Sent message) {
+    if (sent == answered) {
+      silentSinceMillis = message.millis;
+      isProbing = false;
+    }
+    sentBytes += HEAD_BYTES + message.payloadBytes;
+    message.number = ++sent;
+    message.bytesSoFar = sentBytes;
+  }
+
+  /// The client has finished with a message. At QoS 2, that is PUBCOMP, because many libraries give
+  /// the message to the application only at PUBREL.
+  void onAnswer(Window.Sent message, long nowMillis) {
+    if (nowMillis != lastAnswerMillis) { // a fast client sends hundreds of acks at once
+      measure(message, nowMillis);
+    }
+    if (message.bytesSoFar > answeredBytes) {
+      answered = message.number;
+      answeredBytes = message.bytesSoFar;
+    }
+    limit = Math.max(limit, Math.min(2 * ++answersInInterval, Window.IDS));
+    limitBytes = Math.max(limitBytes, 2 * (answeredBytes - intervalBeginBytes));
+  }
+
+  private void measure(Window.Sent message, long nowMillis) {
+    // The latency is at least the time for which this ack was the next one expected, and at most
+    // the round trip. The two are equal for a message that had no others in front of it.
+    long roundTripMillis = nowMillis - message.millis;
+    long dueMillis = nowMillis - Math.max(message.millis, lastAnswerMillis);
+    latencyMillis = Math.max(latencyMillis, dueMillis);
+    if (message.number == answered + 1) { // a message that overtakes others needed less work
+      latencyMillis = Math.min(latencyMillis, roundTripMillis);
+    }
+    long intervalMillis = Math.max(INTERVAL_MILLIS_MIN, latencyMillis);
+    lastAnswerMillis = nowMillis;
+    silentSinceMillis = nowMillis;
+    granted = 0;
+
+    // A much longer round trip comes from a queue or from an outdated latency. A probe tells which.
+    if (2 * roundTripMillis > 3 * intervalMillis && nowMillis >= nextProbeMillis && room() == 0) {
+      isProbing = true;
+      nextProbeMillis = nowMillis + ROUND_TRIPS_PER_PROBE * roundTripMillis;
+    }
+    if (nowMillis - intervalBeginMillis >= intervalMillis) {
+      intervalBeginMillis = nowMillis;
+      intervalBeginBytes = answeredBytes;
+      answersInInterval = 0;
+      limit = Math.max(LEAST, limit - limit / 4);
+      limitBytes -= limitBytes / 4;
+    }
+  }
+
+  /// Called when messages are waiting and the socket has accepted all output. The client may
+  /// collect a batch before it acknowledges anything, so the limit keeps doubling until its next
+  /// ack.
+  void onWaited(long nowMillis) {
+    if (room() == 0 && nowMillis - silentSinceMillis >= SILENCE_MILLIS) {
+      silentSinceMillis = nowMillis;
+      isProbing = false;
+      granted = Math.min(Window.IDS, 2 * Math.max(measuredLimit(), granted));
+    }
+  }
+
+  /// How many later messages the client is known to have read. Negative if the client is not known
+  /// to have read `message` itself.
+  int readSince(Window.Sent message) {
+    return answered - message.number;
+  }
+}

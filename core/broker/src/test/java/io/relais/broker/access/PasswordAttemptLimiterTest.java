@@ -1,0 +1,102 @@
+package io.relais.broker.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.broker.access.PasswordAttemptLimiter.Verdict;
+import org.junit.jupiter.api.Test;
+
+class PasswordAttemptLimiterTest {
+  private static final int MOST = 5;
+  private static final String HERE = "192.0.2.1";
+  private static final long ANN = 1;
+  private static final long BOB = 2;
+
+  private final PasswordAttemptLimiter guesses = new PasswordAttemptLimiter();
+
+  private Verdict begin(long who, long password, long nowMillis) {
+    return guesses.begin(who, HERE, password, MOST, nowMillis);
+  }
+
+  @Test
+  void those_who_guess_in_parallel_have_no_more_checked_than_others() {
+    for (int i = 0; i < MOST; i++) {
+      assertThat(begin(ANN, i, 0)).isEqualTo(Verdict.CHECK);
+    }
+
+    assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.TOO_MANY);
+    assertThat(begin(BOB, 100, 0)).isEqualTo(Verdict.CHECK);
+    guesses.checked(ANN, HERE, 0, true);
+    assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.CHECK);
+  }
+
+  @Test
+  void devices_that_come_at_once_with_the_same_password_take_one_try() {
+    for (int i = 1; i < MOST; i++) {
+      assertThat(begin(ANN, i, 0)).isEqualTo(Verdict.CHECK);
+      guesses.checked(ANN, HERE, i, false);
+    }
+
+    for (int i = 0; i < 30; i++) {
+      assertThat(begin(ANN, 7, 0)).isEqualTo(Verdict.CHECK);
+    }
+    assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.TOO_MANY);
+    for (int i = 0; i < 30; i++) {
+      guesses.checked(ANN, HERE, 7, true);
+    }
+
+    assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.CHECK);
+  }
+
+  @Test
+  void a_wrong_password_that_is_checked_twice_at_once_counts_once() {
+    for (int i = 2; i < MOST; i++) {
+      begin(ANN, i, 0);
+      guesses.checked(ANN, HERE, i, false);
+    }
+    begin(ANN, 7, 0);
+    begin(ANN, 7, 0);
+    guesses.checked(ANN, HERE, 7, false);
+
+    assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.CHECK);
+  }
+
+  @Test
+  void devices_that_repeat_an_old_password_cost_one_check_and_lock_nobody_out() {
+    assertThat(begin(ANN, 7, 0)).isEqualTo(Verdict.CHECK);
+    guesses.checked(ANN, HERE, 7, false);
+
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(begin(ANN, 7, i)).isEqualTo(Verdict.WRONG);
+    }
+
+    assertThat(begin(ANN, 8, 1_000)).isEqualTo(Verdict.CHECK);
+  }
+
+  @Test
+  void who_guessed_too_often_may_try_again_when_the_window_is_over() {
+    for (int i = 0; i < MOST; i++) {
+      assertThat(begin(ANN, i, i)).isEqualTo(Verdict.CHECK);
+      guesses.checked(ANN, HERE, i, false);
+    }
+    assertThat(begin(ANN, 100, PasswordAttemptLimiter.WINDOW_MILLIS - 1))
+        .isEqualTo(Verdict.TOO_MANY);
+
+    assertThat(begin(ANN, 100, PasswordAttemptLimiter.WINDOW_MILLIS)).isEqualTo(Verdict.CHECK);
+  }
+
+  @Test
+  void only_so_many_names_are_remembered_and_none_whose_password_was_right() {
+    for (int i = 0; i < 2 * PasswordAttemptLimiter.KNOWN_MAX; i++) {
+      begin(i, 7, 0);
+      guesses.checked(i, HERE, 7, false);
+    }
+    assertThat(guesses.size()).isEqualTo(PasswordAttemptLimiter.KNOWN_MAX / 2);
+    assertThat(begin(-1, 7, 0)).isEqualTo(Verdict.TOO_MANY);
+    assertThat(guesses.begin(-2, "192.0.2.2", 7, MOST, 0)).isEqualTo(Verdict.CHECK);
+
+    begin(-1, 7, PasswordAttemptLimiter.WINDOW_MILLIS);
+    guesses.checked(-1, HERE, 7, true);
+
+    assertThat(guesses.size()).isZero();
+  }
+}

@@ -1,0 +1,54 @@
+package io.relais.cluster.peer;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The connections that others have opened to this node. If there are too many of one kind, the
+/// newest takes the place of the oldest. So nobody can keep nodes out by holding connections, and a
+/// node that restarts need not wait until its old ones have ended.
+///
+/// Owner: its lock.
+final class InboundConnections implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(InboundConnections.class);
+
+  private final Map<Socket, String> kinds = new LinkedHashMap<>(); // the oldest first
+
+  /// Adds a connection, or changes its kind.
+  synchronized void enter(Socket socket, String kind, int most) {
+    kinds.remove(socket);
+    kinds.put(socket, kind);
+    List<Socket> same = all(kind);
+    if (same.size() > most) {
+      leave(same.getFirst());
+    }
+  }
+
+  /// Closes all connections of a kind.
+  synchronized void leaveAll(String kind) {
+    all(kind).forEach(this::leave);
+  }
+
+  private List<Socket> all(String kind) {
+    return kinds.keySet().stream().filter(one -> kind.equals(kinds.get(one))).toList();
+  }
+
+  /// Closes a connection.
+  synchronized void leave(Socket socket) {
+    kinds.remove(socket);
+    try {
+      socket.close();
+    } catch (IOException e) {
+      LOG.debug("A connection could not be closed properly: {}", e.toString());
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    List.copyOf(kinds.keySet()).forEach(this::leave);
+  }
+}

@@ -1,0 +1,152 @@
+package io.relais.connectors.message;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.connectors.ConnectorThread;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.Topics;
+import io.relais.spi.SourceRecord;
+import io.relais.spi.toolkit.Template;
+import io.relais.storage.Message;
+import io.relais.storage.StreamState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Publishes what a source has read.
+///
+/// @param topic can use `{key}` and the names of headers
+public record SourcePublisher(Template topic, int qos, boolean retain) {
+  static final String PUBLISHER_PREFIX = "$source/";
+
+  /// The headers that show which rules a record has passed.
+  static final List<String> TRAIL = List.of(Envelope.ID, Envelope.VIA);
+
+  private static final int HEADER_CHARS_MAX = 16 << 10;
+  private static final long RETRY_MILLIS = 1_000;
+
+  /// Returns when each message is where its QoS requires. Only then may the source acknowledge
+  /// them. While the store has no room, this waits.
+  ///
+  /// @return the positions of those that Relais will never accept
+  public BitSet publish(List<SourceRecord> arrivals, ConnectorThread thread)
+      throws IOException, InterruptedException {
+    var rejected = new BitSet();
+    List<Message> left = new ArrayList<>();
+    for (int i = 0; i < arrivals.size(); i++) {
+      SourceRecord one = arrivals.get(i);
+      String name = topic.fill(key -> Objects.requireNonNullElse(value(one, key), ""));
+      String problem = problem(one, name, thread);
+      if (problem == null) {
+        left.add(
+            new Message(
+                name,
+                Message.topicBytes(name),
+                one.payload(),
+                properties(one),
+                qos,
+                retain,
+                0,
+                PUBLISHER_PREFIX + thread.name()));
+      } else {
+        rejected.set(i);
+        thread.onRejected(name, one.payload(), problem);
+      }
+    }
+    for (left = attempt(left, thread); !left.isEmpty(); left = attempt(left, thread)) {
+      TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+      if (!thread.isActive()) {
+        throw new IOException("The source has stopped");
+      }
+    }
+    thread.onDelay(null);
+    return rejected;
+  }
+
+  private @Nullable String problem(SourceRecord one, String name, ConnectorThread thread) {
+    for (String key : topic.names()) {
+      if (value(one, key) == null) {
+        return "The record has no %sfield or header '%s' with text, but the topic %s needs one"
+            .formatted(key.equals("key") ? "key, and no " : "", key, topic.text());
+      }
+    }
+    if (name.startsWith("$") || !Topics.isPortable(name)) {
+      return "Its topic would begin with $, or contain control characters";
+    }
+    String id = one.headers().get(Envelope.ID);
+    if (id != null) {
+      String trail = " " + id + " " + one.headers().getOrDefault(Envelope.VIA, "");
+      for (StreamState stream : thread.broker().administration().store().streams().all()) {
+        if (trail.contains(" " + Envelope.idPrefix(stream.id()))
+            && Topics.matches(stream.filter(), name)) {
+          return "It comes from the rule %s and would return there forever; publish it to another topic"
+              .formatted(stream.name());
+        }
+      }
+    }
+    return thread.problemWith(name, one.payload().length);
+  }
+
+  private static @Nullable String value(SourceRecord record, String name) {
+    return name.equals("key") && record.key() != null ? record.key() : record.headers().get(name);
+  }
+
+  private static byte[] properties(SourceRecord one) {
+    Properties.Builder properties = Properties.builder();
+    long chars = 0;
+    Set<String> names = new LinkedHashSet<>(TRAIL); // first, so that they always fit
+    names.addAll(one.headers().keySet());
+    for (String name : names) {
+      String value = one.headers().get(name);
+      if (value != null
+          && chars + 5 + name.length() + value.length() <= HEADER_CHARS_MAX
+          && Topics.isPortable(name)
+          && Topics.isPortable(value)) {
+        chars += 5L + name.length() + value.length();
+        add(properties, name, value);
+      }
+    }
+    return PacketEncoder.properties(properties.build());
+  }
+
+  private static void add(Properties.Builder properties, String name, String value) {
+    if (name.equals(Envelope.RESPONSE_TOPIC) && Topics.problemWithName(value) == null) {
+      properties.add(Property.RESPONSE_TOPIC, value);
+    } else if (name.equals(Envelope.CORRELATION_DATA)
+        && value.length() % 4 == 0
+        && value.matches("[A-Za-z0-9+/]*={0,2}")) {
+      properties.add(Property.CORRELATION_DATA, Base64.getDecoder().decode(value));
+    } else {
+      properties.addUser(name, value);
+    }
+  }
+
+  /// @return those that the store has refused
+  private static List<Message> attempt(List<Message> messages, ConnectorThread thread)
+      throws InterruptedException {
+    var answers =
+        messages.stream().map(thread.broker().administration().messages()::publish).toList();
+    List<Message> refused = new ArrayList<>();
+    for (int i = 0; i < answers.size(); i++) {
+      try {
+        answers.get(i).get();
+        thread.onReceived();
+      } catch (ExecutionException e) {
+        refused.add(messages.get(i));
+        thread.onDelay(
+            "This node has no room for messages: " + requireNonNull(e.getCause()).getMessage());
+      }
+    }
+    return refused;
+  }
+}

@@ -1,0 +1,88 @@
+package io.relais.rest.http;
+
+import io.relais.rest.http.Refusals.Reason;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the number of connections. If there are too many, a new connection replaces the one that
+/// has waited longest. Normal requests are answered long before that, and incomplete ones cannot
+/// block others.
+///
+/// Owner: its lock.
+final class ConnectionSlots {
+  private final int max;
+  private final int ofAddressMax;
+  private final Set<HttpConnection> all = new HashSet<>();
+  private final Set<HttpConnection> replaceable = new LinkedHashSet<>(); // the oldest first
+  private final Map<String, Integer> ofAddress = new HashMap<>();
+
+  public ConnectionSlots(int max, int ofAddressMax) {
+    this.max = max;
+    this.ofAddressMax = ofAddressMax;
+  }
+
+  /// The connection that must close, and the reason.
+  record Leaving(HttpConnection connection, Reason reason) {}
+
+  /// @return the connection that must close, which can be the new one; null: none
+  synchronized @Nullable Leaving enter(HttpConnection connection) {
+    Leaving leaving = null;
+    if (ofAddress.getOrDefault(connection.address(), 0) >= ofAddressMax) {
+      leaving = new Leaving(oldest(connection.address(), connection), Reason.ADDRESS);
+    } else if (all.size() >= max) {
+      leaving = new Leaving(oldest(null, connection), Reason.CONNECTIONS);
+    }
+    if (leaving != null) {
+      if (leaving.connection == connection) {
+        return leaving;
+      }
+      leave(leaving.connection);
+    }
+    all.add(connection);
+    replaceable.add(connection);
+    ofAddress.merge(connection.address(), 1, Integer::sum);
+    return leaving;
+  }
+
+  /// @param address null: any address
+  private HttpConnection oldest(@Nullable String address, HttpConnection otherwise) {
+    Iterator<HttpConnection> each = replaceable.iterator();
+    while (each.hasNext()) {
+      HttpConnection one = each.next();
+      if (address == null || address.equals(one.address())) {
+        return one;
+      }
+    }
+    return otherwise;
+  }
+
+  /// Protects a connection while it handles the request of a signed-in user.
+  synchronized void keep(HttpConnection connection) {
+    replaceable.remove(connection);
+  }
+
+  /// The connection may be replaced again, but after all others.
+  synchronized void release(HttpConnection connection) {
+    replaceable.remove(connection);
+    if (all.contains(connection)) {
+      replaceable.add(connection);
+    }
+  }
+
+  synchronized void leave(HttpConnection connection) {
+    if (all.remove(connection)) {
+      replaceable.remove(connection);
+      ofAddress.computeIfPresent(
+          connection.address(), (unused, count) -> count == 1 ? null : count - 1);
+    }
+  }
+
+  synchronized Set<HttpConnection> all() {
+    return Set.copyOf(all);
+  }
+}

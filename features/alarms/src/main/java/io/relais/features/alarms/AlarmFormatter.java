@@ -1,0 +1,110 @@
+package io.relais.features.alarms;
+
+import io.relais.api.Alarm;
+import io.relais.api.Channel;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Says an alarm as one would to a person, in one language.
+///
+/// @param units singular and plural of day, hour, minute and second
+record AlarmFormatter(
+    char decimalMark,
+    String normal,
+    String noData,
+    String justNow,
+    String lasting,
+    String ago,
+    String returning,
+    String trial,
+    List<String> units) {
+  static final AlarmFormatter ENGLISH =
+      new AlarmFormatter(
+          '.',
+          "back to normal",
+          "no data",
+          "just now",
+          "for %s",
+          "%s ago",
+          "it keeps returning; the next message comes when it has settled",
+          "Test from Relais: your alarms will arrive here.",
+          List.of("day days", "hour hours", "minute minutes", "second seconds"));
+
+  /// Those of the dashboard.
+  static final Map<String, AlarmFormatter> LANGUAGES =
+      Map.of(
+          "en",
+          ENGLISH,
+          "es",
+          new AlarmFormatter(
+              ',',
+              "de nuevo normal",
+              "sin datos",
+              "ahora mismo",
+              "durante %s",
+              "hace %s",
+              "se repite; el próximo mensaje llegará cuando se estabilice",
+              "Prueba de Relais: sus alarmas llegarán aquí.",
+              List.of("día días", "hora horas", "minuto minutos", "segundo segundos")),
+          "fr",
+          new AlarmFormatter(
+              ',',
+              "retour à la normale",
+              "aucune donnée",
+              "à l’instant",
+              "depuis %s",
+              "il y a %s",
+              "elle revient sans cesse ; prochain message une fois stabilisée",
+              "Test de Relais : vos alarmes arriveront ici.",
+              List.of("jour jours", "heure heures", "minute minutes", "seconde secondes")));
+
+  private static final List<TimeUnit> UNITS =
+      List.of(TimeUnit.DAYS, TimeUnit.HOURS, TimeUnit.MINUTES, TimeUnit.SECONDS);
+
+  static AlarmFormatter of(@Nullable Channel channel) {
+    return channel == null || channel.language() == null
+        ? ENGLISH
+        : LANGUAGES.getOrDefault(channel.language(), ENGLISH);
+  }
+
+  /// Of an alarm about Relais itself.
+  static String title(Alarm alarm) {
+    return "Relais on "
+        + alarm.node()
+        + ", "
+        + alarm.name().replace('-', ' ')
+        + (alarm.subject() == null ? "" : " (" + alarm.subject() + ")");
+  }
+
+  /// Like `-4 °C for 5 minutes`.
+  String finding(Alarm alarm, Alarm.Watch watch) {
+    String since = watch.seconds() == 0 ? "" : " " + lasting.formatted(time(watch.seconds()));
+    if (alarm.name().equals(ValueConditions.MISSING.name())) {
+      return noData + since;
+    }
+    if (watch.binary()) {
+      return since.isEmpty() ? justNow : since.strip();
+    }
+    return new BigDecimal(alarm.value(), new MathContext(7))
+            .stripTrailingZeros()
+            .toPlainString()
+            .replace('.', decimalMark)
+        + (watch.unit() == null ? "" : " " + watch.unit())
+        + since;
+  }
+
+  /// In the largest unit that fits exactly, or at least five times.
+  String time(long seconds) {
+    TimeUnit unit =
+        UNITS.stream()
+            .filter(one -> seconds % one.toSeconds(1) == 0 || seconds >= one.toSeconds(5))
+            .findFirst()
+            .orElseThrow();
+    long count = seconds / unit.toSeconds(1);
+    return count + " " + units.get(UNITS.indexOf(unit)).split(" ", 2)[count == 1 ? 0 : 1];
+  }
+}

@@ -1,0 +1,104 @@
+package io.relais.features.alarms;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.Channel;
+import io.relais.api.Json;
+import io.relais.broker.control.ApiException;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.connectors.http.Requests;
+import io.relais.node.feature.Taps;
+import io.relais.spi.toolkit.Endpoint;
+import io.relais.storage.Message;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Hands a notification to the service of a channel.
+///
+/// Owner: any thread that may wait.
+final class NotificationSender {
+  private final Taps taps;
+  private final Duration httpTimeout;
+  private final Duration mailTimeout;
+
+  private NotificationSender(Taps taps, Duration httpTimeout, Duration mailTimeout) {
+    this.taps = taps;
+    this.httpTimeout = httpTimeout;
+    this.mailTimeout = mailTimeout;
+  }
+
+  /// A message arrives twice if its answer comes too late. RFC 5321, 4.5.3.2.6, has the time for
+  /// mail.
+  static NotificationSender forAlarms(Taps taps) {
+    return new NotificationSender(taps, Duration.ofMinutes(1), Duration.ofMinutes(10));
+  }
+
+  /// For a person who waits.
+  static NotificationSender forTrials(Taps taps) {
+    return new NotificationSender(taps, Duration.ofSeconds(15), Duration.ofSeconds(15));
+  }
+
+  /// @return who has not got it, if others have; null: all have
+  /// @throws IOException with a reason that has no secret. It is a [ChannelFailure] if the service
+  ///   has answered
+  Notification.@Nullable Partial send(Channel channel, Notification message)
+      throws IOException, InterruptedException {
+    if (Channels.lacksSecret(channel)) {
+      throw new IOException(Channels.LACKS_SECRET);
+    }
+    switch (channel.type()) {
+      case NTFY -> post(channel, WebMessage.forNtfy(channel, message));
+      case TELEGRAM -> post(channel, WebMessage.forTelegram(channel, message));
+      case SLACK -> post(channel, WebMessage.forSlack(channel, message));
+      case EMAIL -> {
+        try {
+          return Mail.send(channel, message, mailTimeout);
+        } catch (NoClassDefFoundError e) {
+          throw new IOException("E-mail needs org.eclipse.angus:angus-mail on the class path", e);
+        }
+      }
+      case MQTT -> publish(requireNonNull(channel.to()), message.text());
+    }
+    return null;
+  }
+
+  private void post(Channel channel, WebMessage message) throws IOException, InterruptedException {
+    var endpoint = new Endpoint(URI.create(message.url()), message.headers(), null, httpTimeout);
+    Object body = message.body();
+    String hidden = message.hidden();
+    try (var requests = new Requests(endpoint, Channels.tls(channel))) {
+      Requests.Answer answer =
+          body instanceof String text
+              ? requests.post(endpoint.url(), "text/plain; charset=utf-8", text.getBytes(UTF_8))
+              : requests.post(
+                  endpoint.url(), "application/json", Json.MAPPER.writeValueAsBytes(body));
+      if (!answer.isSuccess()) {
+        // Telegram has a description, and Slack answers with one word.
+        String more =
+            answer
+                .json()
+                .path("description")
+                .asString(answer.body().matches("\\w{1,60}") ? answer.body() : "");
+        String said =
+            requests.describe(answer) + (more.isEmpty() ? "" : " (" + requests.quote(more) + ")");
+        long ofTelegram = answer.json().at("/parameters/retry_after").asLong(0);
+        throw ChannelFailure.ofHttp(
+            answer.status(),
+            ofTelegram > 0 ? Duration.ofSeconds(ofTelegram) : answer.pause(),
+            hidden.length() < 8 ? said : said.replace(hidden, "(secret)"));
+      }
+    }
+  }
+
+  private void publish(String topic, String text) throws IOException {
+    try {
+      var unused =
+          BrokerAnswers.await(taps.publish(Message.of(topic, text.getBytes(UTF_8), 1, false)));
+    } catch (ApiException e) {
+      throw new IOException(e.problem().detail(), e);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.relais.features.discovery;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What discovery messages say about a device, or about a part of it.
+///
+/// @param name empty: another part may have it
+/// @param room the one that it suggests; empty: none
+/// @param configs the topics of these messages
+/// @param availability it is online if one of these says so
+/// @param commandTopics also of what Relais cannot switch, like a lock
+record DeviceAnnouncement(
+    String id,
+    String name,
+    String model,
+    String room,
+    List<String> configs,
+    List<Entity> entities,
+    List<Liveness> availability,
+    List<String> commandTopics) {
+  static final int ENTITIES_MAX = 200;
+
+  static DeviceAnnouncement joined(List<DeviceAnnouncement> parts) {
+    String id = parts.getFirst().id;
+    return new DeviceAnnouncement(
+        id,
+        first(parts, DeviceAnnouncement::name, id.substring(id.indexOf(':') + 1)),
+        first(parts, DeviceAnnouncement::model, ""),
+        first(parts, DeviceAnnouncement::room, ""),
+        parts.stream().flatMap(one -> one.configs.stream()).distinct().toList(),
+        toldApart(
+            parts.stream()
+                .flatMap(one -> one.entities.stream())
+                .sorted(Entity.MOST_TELLING_FIRST)
+                .limit(ENTITIES_MAX)
+                .toList()),
+        parts.stream()
+            .flatMap(one -> one.availability.stream())
+            .filter(one -> !one.signals().isEmpty())
+            .distinct()
+            .limit(ENTITIES_MAX)
+            .toList(),
+        parts.stream()
+            .flatMap(
+                one ->
+                    Stream.concat(
+                        one.commandTopics.stream(),
+                        one.entities.stream()
+                            .flatMap(entity -> entity.commands().stream())
+                            .map(DeviceCommand::topic)))
+            .distinct()
+            .toList());
+  }
+
+  private static List<Entity> toldApart(List<Entity> all) {
+    Map<String, Entity> renamed = new HashMap<>();
+    for (List<Entity> same : all.stream().collect(Collectors.groupingBy(Entity::name)).values()) {
+      if (same.size() > 1) {
+        boolean byPath = same.stream().map(Entity::pathWords).distinct().count() == same.size();
+        for (int i = 0; i < same.size(); i++) {
+          renamed.put(same.get(i).id(), same.get(i).renamed(i + 1, byPath));
+        }
+      }
+    }
+    return all.stream().map(one -> renamed.getOrDefault(one.id(), one)).toList();
+  }
+
+  private static String first(
+      List<DeviceAnnouncement> parts, Function<DeviceAnnouncement, String> text, String otherwise) {
+    return Entity.label(
+        parts.stream().map(text).filter(one -> !one.isBlank()).findFirst().orElse(otherwise));
+  }
+
+  Stream<String> stateTopics() {
+    return stateSources().map(ValueSource::topic).distinct();
+  }
+
+  Stream<String> availabilityTopics() {
+    return availabilitySources().map(ValueSource::topic).distinct();
+  }
+
+  Stream<String> followedTopics() {
+    return Stream.concat(stateSources(), availabilitySources())
+        .filter(ValueSource::isFollowed)
+        .map(ValueSource::topic)
+        .distinct();
+  }
+
+  private Stream<ValueSource> stateSources() {
+    return entities.stream().flatMap(entity -> entity.sources().stream());
+  }
+
+  private Stream<ValueSource> availabilitySources() {
+    return availability.stream()
+        .flatMap(liveness -> liveness.signals().stream())
+        .map(Liveness.Signal::source);
+  }
+
+  /// Whether its name, model or ID fits, ignoring case.
+  ///
+  /// @param pattern in which `*` is any text
+  boolean fits(String pattern) {
+    String[] parts = ("\n" + pattern + "\n").toLowerCase(Locale.ROOT).split("\\*", -1);
+    return Stream.of(name, model, id.substring(id.indexOf(':') + 1), id)
+        .anyMatch(text -> hasInOrder(("\n" + text + "\n").toLowerCase(Locale.ROOT), parts));
+  }
+
+  private static boolean hasInOrder(String text, String[] parts) {
+    int at = 0;
+    for (String part : parts) {
+      at = text.indexOf(part, at);
+      if (at < 0) {
+        return false;
+      }
+      at += part.length();
+    }
+    return true;
+  }
+}

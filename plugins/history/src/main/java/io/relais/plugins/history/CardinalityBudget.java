@@ -1,0 +1,51 @@
+package io.relais.plugins.history;
+
+/// How much more all measurements together may add. Publishers choose tags and fields, so these
+/// need limits.
+///
+/// Owner: the writer of the history.
+final class CardinalityBudget {
+  long series;
+  long columns;
+  long heapBytes;
+
+  private final long seriesMax;
+  private final long columnsMax;
+  private final long heapBytesMax;
+
+  CardinalityBudget(long series, long columns, long heapBytes) {
+    this.series = series;
+    this.columns = columns;
+    this.heapBytes = heapBytes;
+    seriesMax = series;
+    columnsMax = columns;
+    heapBytesMax = heapBytes;
+  }
+
+  /// Subtracts what a measurement has.
+  void take(MeasurementWriter writer) {
+    add(writer, -1);
+  }
+
+  /// The room of one measurement, which must be [taken][#take] again after it has grown. It can
+  /// have a hundredth of the series and of the heap, and a fiftieth of the columns, even if others
+  /// have taken everything. A small one can have less, and its columns do not count.
+  CardinalityBudget lendTo(MeasurementWriter writer) {
+    boolean isSmall = writer.measurement.tables.isShared;
+    int parts = isSmall ? 10_000 : 100;
+    add(writer, 1);
+    var own =
+        new CardinalityBudget(
+            Math.max(series, seriesMax / parts),
+            isSmall ? Long.MAX_VALUE : Math.max(columns, columnsMax / 50),
+            Math.max(heapBytes, heapBytesMax / parts));
+    own.take(writer);
+    return own;
+  }
+
+  private void add(MeasurementWriter writer, long sign) {
+    series += sign * writer.measurement.series.size();
+    columns += writer.measurement.tables.isShared ? 0 : sign * writer.measurement.columns().size();
+    heapBytes += sign * writer.heapBytes;
+  }
+}

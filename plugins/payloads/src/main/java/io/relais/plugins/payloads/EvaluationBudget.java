@@ -1,0 +1,122 @@
+package io.relais.plugins.payloads;
+
+import io.relais.telemetry.rule.Unreadable;
+import io.relais.telemetry.rule.Unreadable.Reason;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// What an expression or a schema may still do for one message. A unit is about a character, or two
+/// bytes of memory. The count is the same on every node. The clock is only the last resort, and
+/// usual work ends before it starts, so a pause of the process costs no message.
+///
+/// Owner: the thread that evaluates.
+final class EvaluationBudget {
+  static final int STEP = 50;
+  static final int VALUE = 16;
+  private static final long STACK_BYTES = 64 << 20;
+  private static final long UNITS_MAX = 16_000_000;
+  private static final long UNTIMED_UNITS = 100_000;
+  private static final long LOOKS_EACH_UNITS = 1_000;
+
+  /// Ends the work from within a library, which may wrap it. So ask [#throwIfExceeded] afterwards.
+  private static final class Exceeded extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    Exceeded() {
+      super(null, null, false, false);
+    }
+  }
+
+  private final Duration timeout;
+  private long spent;
+  private long looksAt = UNTIMED_UNITS;
+  private long deadlineNanos;
+  private @Nullable String excess;
+
+  EvaluationBudget(Duration timeout) {
+    this.timeout = timeout;
+  }
+
+  void spend(long units) {
+    spent += Math.min(units, UNITS_MAX + 1);
+    if (spent > looksAt) {
+      require(spent <= UNITS_MAX, "needs too many steps or too much memory");
+      if (looksAt == UNTIMED_UNITS) {
+        deadlineNanos = System.nanoTime() + timeout.toNanos();
+      }
+      looksAt = spent + LOOKS_EACH_UNITS;
+      require(
+          System.nanoTime() - deadlineNanos < 0, "takes longer than telemetry.payloads.timeout");
+    }
+  }
+
+  void require(boolean holds, String otherwise) {
+    if (!holds) {
+      excess = otherwise;
+      throw new Exceeded();
+    }
+  }
+
+  void throwIfExceeded(String subject) throws Unreadable {
+    if (excess != null) {
+      throw new Unreadable(Reason.TOO_LARGE, subject + " " + excess + ".");
+    }
+  }
+
+  /// A regular expression can try one character billions of times, so each look counts.
+  Matcher matcher(Pattern pattern, String text) {
+    return pattern.matcher(
+        new CharSequence() {
+          @Override
+          public char charAt(int index) {
+            spend(1);
+            return text.charAt(index);
+          }
+
+          @Override
+          public int length() {
+            return text.length();
+          }
+
+          @Override
+          public CharSequence subSequence(int start, int end) {
+            return text.substring(start, end);
+          }
+
+          @Override
+          public String toString() {
+            return text;
+          }
+        });
+  }
+
+  /// Java's regular expressions recurse for each repetition of a group, as in `(.|\n)*`. So work
+  /// that overflows the stack runs again on a large one.
+  <T extends @Nullable Object> T withStack(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (StackOverflowError unused) {
+      try {
+        return CompletableFuture.supplyAsync(
+                work,
+                task ->
+                    Thread.ofPlatform()
+                        .daemon()
+                        .name("relais-pattern")
+                        .stackSize(STACK_BYTES)
+                        .start(task))
+            .join();
+      } catch (CompletionException e) {
+        require(
+            !(e.getCause() instanceof StackOverflowError),
+            "repeats a group too often for this text; write [\\s\\S]* for (.|\\n)*");
+        throw e.getCause() instanceof RuntimeException cause ? cause : e;
+      }
+    }
+  }
+}
