@@ -49,14 +49,14 @@ public final class ApiClient implements AutoCloseable {
   /// users/bob`. The names are percent-encoded. A list that is too long ends with `...`.
   public static final String DECLARED_HEADER = "Relais-Declared";
 
-  private static final Duration LONG_PATIENCE = Duration.ofMinutes(5);
+  private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
   private static final String DATA = "data:";
   private static final String EVENT = "event:";
 
   private final URI base;
   private final HttpClient http;
   private @Nullable String token;
-  private volatile Duration patience = Duration.ofSeconds(60);
+  private volatile Duration timeout = Duration.ofSeconds(60);
   private volatile @Nullable String node;
   private volatile boolean cluster;
   private final Set<String> missing = new ConcurrentSkipListSet<>();
@@ -101,7 +101,7 @@ public final class ApiClient implements AutoCloseable {
 
   /// Sets how long a call waits for its answer. This does not apply to files and events.
   public ApiClient withPatience(Duration time) {
-    patience = time;
+    timeout = time;
     return this;
   }
 
@@ -154,7 +154,7 @@ public final class ApiClient implements AutoCloseable {
   public @Nullable JsonNode call(String method, String path, @Nullable Object body)
       throws IOException {
     HttpResponse<byte[]> response =
-        send(request(method, path, body).timeout(patience).build(), BodyHandlers.ofByteArray());
+        send(request(method, path, body).timeout(timeout).build(), BodyHandlers.ofByteArray());
     if (response.statusCode() >= 300) {
       throw failure(response.statusCode(), response.body());
     }
@@ -183,7 +183,7 @@ public final class ApiClient implements AutoCloseable {
       throws IOException {
     HttpResponse<byte[]> response =
         send(
-            request(method, path, null).method(method, file).timeout(LONG_PATIENCE).build(),
+            request(method, path, null).method(method, file).timeout(LONG_TIMEOUT).build(),
             BodyHandlers.ofByteArray());
     if (response.statusCode() >= 300) {
       throw failure(response.statusCode(), response.body());
@@ -219,7 +219,7 @@ public final class ApiClient implements AutoCloseable {
     } catch (HttpTimeoutException e) {
       throw new IOException(
           "The node at %s did not answer within %d s; it may be frozen or overloaded"
-              .formatted(base, request.timeout().orElse(patience).toSeconds()),
+              .formatted(base, request.timeout().orElse(timeout).toSeconds()),
           e);
     } catch (SSLException e) {
       throw new IOException(

@@ -46,31 +46,31 @@ public final class AccessControl {
   private final Authentication authentication;
   private final Flapping flapping;
   private final Rates rates;
-  private final SessionRegistry directory;
+  private final SessionRegistry sessionRegistry;
   private final Store store;
   private final List<LoopParts> loops;
   private final Supplier<BrokerSettings> settings;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
 
   AccessControl(
       LiveRules rules,
       Authentication authentication,
       Flapping flapping,
       Rates rates,
-      SessionRegistry directory,
+      SessionRegistry sessionRegistry,
       Store store,
       List<LoopParts> loops,
       Supplier<BrokerSettings> settings,
-      AdminExecutor desk) {
+      AdminExecutor adminExecutor) {
     this.settings = settings;
     this.rules = rules;
     this.authentication = authentication;
     this.flapping = flapping;
     this.rates = rates;
-    this.directory = directory;
+    this.sessionRegistry = sessionRegistry;
     this.store = store;
     this.loops = loops;
-    this.desk = desk;
+    this.adminExecutor = adminExecutor;
   }
 
   /// Replaces the access rules. They apply to all clients at once. The other policies have not
@@ -158,7 +158,8 @@ public final class AccessControl {
   ///
   /// @return null if it is not connected
   public CompletableFuture<@Nullable Client> identity(String clientId) {
-    return desk.askSessions(List.of(clientId), Session::client)
+    return adminExecutor
+        .querySessions(List.of(clientId), Session::client)
         .thenApply(found -> found.get(clientId));
   }
 
@@ -198,7 +199,7 @@ public final class AccessControl {
     Map<String, MountUsage> usages =
         next.all().stream()
             .collect(Collectors.toMap(one -> one.settings().mount().prefix(), Tenant::stored));
-    return desk.askState(
+    return adminExecutor.queryState(
         state -> {
           state.countFor(usages);
           return true;
@@ -232,7 +233,7 @@ public final class AccessControl {
                   Stream.concat(
                       Stream.of(id),
                       tenants.stream().map(tenant -> tenant.settings().mount().mountedId(id))))
-          .map(directory::get)
+          .map(sessionRegistry::get)
           .filter(Objects::nonNull)
           .forEach(
               session ->

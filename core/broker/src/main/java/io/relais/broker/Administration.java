@@ -47,7 +47,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
 
   private final Supplier<Services> current;
   private final Store store;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
   private final Clients clients;
   private final Devices devices;
   private final Subscriptions subscriptions;
@@ -74,37 +74,44 @@ public final class Administration implements FlatAdministration, AutoCloseable {
     store = services.store();
     Supplier<BrokerSettings> settings = () -> current.get().settings();
     SubscriptionTree tree = services.tree();
-    SessionRegistry directory = services.directory();
+    SessionRegistry sessionRegistry = services.sessionRegistry();
     List<Distributor> distributors = loops.stream().map(LoopParts::distributor).toList();
     Loop first = loops.getFirst().loop();
-    desk = new AdminExecutor(store, directory, loops);
-    clients = new Clients(store, directory, desk);
-    devices = new Devices(desk);
-    subscriptions = new Subscriptions(store, directory, tree, distributors, desk, clients);
+    adminExecutor = new AdminExecutor(store, sessionRegistry, loops);
+    clients = new Clients(store, sessionRegistry, adminExecutor);
+    devices = new Devices(adminExecutor);
+    subscriptions =
+        new Subscriptions(store, sessionRegistry, tree, distributors, adminExecutor, clients);
     messages =
         new Messages(
-            store, tree, services.remote(), services.applied(), distributors, settings, desk);
-    queues = new NamedQueues(store, tree, services.configuredQueues(), first, desk);
-    streams = new ReplayStreams(store, first, desk);
-    history = new History(tree, services.watches(), drops, loops, desk);
+            store,
+            tree,
+            services.remote(),
+            services.applied(),
+            distributors,
+            settings,
+            adminExecutor);
+    queues = new NamedQueues(store, tree, services.configuredQueues(), first, adminExecutor);
+    streams = new ReplayStreams(store, first, adminExecutor);
+    history = new History(tree, services.watches(), drops, loops, adminExecutor);
     access =
         new AccessControl(
             services.rules(),
             services.authentication(),
             flapping,
             services.rates(),
-            directory,
+            sessionRegistry,
             store,
             loops,
             settings,
-            desk);
+            adminExecutor);
     measurements =
         new Measurements(
             store,
             tree,
             loops,
             () -> settings.get().limits().connections(),
-            desk,
+            adminExecutor,
             counters,
             listenerCounters,
             services.remote());
@@ -112,7 +119,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
 
   /// Changes the state. The result comes when the change is stored safely.
   public CompletableFuture<Outcome> submit(Command command) {
-    return desk.submit(command);
+    return adminExecutor.submit(command);
   }
 
   /// The state, for reading. Use [#submit] to change it.
@@ -169,6 +176,6 @@ public final class Administration implements FlatAdministration, AutoCloseable {
   /// [Broker#close] calls it.
   @Override
   public void close() {
-    desk.close();
+    adminExecutor.close();
   }
 }

@@ -111,7 +111,7 @@ public final class Broker implements AutoCloseable {
     acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("relais-accept"), io);
     group =
         new MultiThreadIoEventLoopGroup(node.loops(), new DefaultThreadFactory("relais-loop"), io);
-    var directory = new SessionRegistry(store);
+    var sessionRegistry = new SessionRegistry(store);
     var drops = new Drops();
     var rules = new LiveRules(policy);
     var tree = new SubscriptionTree(node.loops(), node.sharedPolicy());
@@ -129,7 +129,7 @@ public final class Broker implements AutoCloseable {
               drops,
               tree::meterDrop,
               rules::tenancy);
-      made.add(LoopParts.of(loop, node, router, directory, connectionCount));
+      made.add(LoopParts.of(loop, node, router, sessionRegistry, connectionCount));
       byEventLoop.put(thread, made.getLast());
     }
     parts = List.copyOf(made);
@@ -139,18 +139,25 @@ public final class Broker implements AutoCloseable {
     var dispatchers = new Dispatchers(loops, tree, store.isShared());
     var rates =
         new Rates(node.rates(), node.loops(), settings.limits().connections(), store.isShared());
-    var local = new LocalClients(loops.getFirst(), directory, store);
+    var local = new LocalClients(loops.getFirst(), sessionRegistry, store);
     var remote = new RemoteNodes(store, tree, dispatchers, distributors, local, rates);
     var documents = new DocumentChanges();
     var effects =
         new NodeEffects(
-            parts, tree, remote, directory, dispatchers, documents, drops, store::logTimeMillis);
+            parts,
+            tree,
+            remote,
+            sessionRegistry,
+            dispatchers,
+            documents,
+            drops,
+            store::logTimeMillis);
     var counters = new NodeCounters(loops, effects.counters());
     system =
         new SystemTopics(
             store,
-            directory::size,
-            directory::persistent,
+            sessionRegistry::size,
+            sessionRegistry::persistent,
             distributors.getFirst(),
             counters,
             (int) settings.mqtt().sysInterval().toSeconds(),
@@ -176,7 +183,7 @@ public final class Broker implements AutoCloseable {
             remote,
             effects.published(),
             dispatchers,
-            directory,
+            sessionRegistry,
             authentication,
             rates,
             events,

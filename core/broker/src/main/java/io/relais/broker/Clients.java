@@ -38,13 +38,13 @@ public final class Clients {
   private static final long QUEUE_PAGE_BYTES_MAX = 4 << 20;
 
   private final Store store;
-  private final SessionRegistry directory;
-  private final AdminExecutor desk;
+  private final SessionRegistry sessionRegistry;
+  private final AdminExecutor adminExecutor;
 
-  Clients(Store store, SessionRegistry directory, AdminExecutor desk) {
+  Clients(Store store, SessionRegistry sessionRegistry, AdminExecutor adminExecutor) {
     this.store = store;
-    this.directory = directory;
-    this.desk = desk;
+    this.sessionRegistry = sessionRegistry;
+    this.adminExecutor = adminExecutor;
   }
 
   /// A page of clients, sorted by id.
@@ -53,7 +53,7 @@ public final class Clients {
   /// @param after the last id of the previous page; null: from the first
   public CompletableFuture<Page<ClientState>> page(
       ClientQuery query, Predicate<String> wanted, @Nullable String after, int limit) {
-    Predicate<String> all = id -> wanted.test(id) && matches(query, directory.get(id));
+    Predicate<String> all = id -> wanted.test(id) && matches(query, sessionRegistry.get(id));
     List<String> ids = ids(all, after, limit + 1);
     List<String> some = ids.subList(0, Math.min(limit, ids.size()));
     String next = ids.size() > limit ? some.getLast() : null;
@@ -74,8 +74,8 @@ public final class Clients {
             Comparator.comparingDouble(Rated::rate)
                 .thenComparing(Rated::id, Comparator.reverseOrder()));
     long now = store.logTimeMillis();
-    for (String id : directory.clientIds()) {
-      Session session = directory.get(id);
+    for (String id : sessionRegistry.clientIds()) {
+      Session session = sessionRegistry.get(id);
       if (session != null && wanted.test(id) && matches(query, session)) {
         Traffic traffic = session.inbound().traffic();
         double rate =
@@ -114,7 +114,12 @@ public final class Clients {
     var first = new PriorityQueue<String>(Comparator.reverseOrder());
     Set<String> kept = store.clientIds();
     gather(first, kept, wanted, after, most);
-    gather(first, directory.clientIds(), id -> !kept.contains(id) && wanted.test(id), after, most);
+    gather(
+        first,
+        sessionRegistry.clientIds(),
+        id -> !kept.contains(id) && wanted.test(id),
+        after,
+        most);
     List<String> sorted = new ArrayList<>(new HashSet<>(first));
     sorted.sort(Comparator.naturalOrder());
     return sorted;
@@ -139,9 +144,10 @@ public final class Clients {
   }
 
   private CompletableFuture<List<ClientState>> states(List<String> ids) {
-    CompletableFuture<Map<String, ClientState>> connected = desk.askSessions(ids, Session::state);
+    CompletableFuture<Map<String, ClientState>> connected =
+        adminExecutor.querySessions(ids, Session::state);
     return connected.thenCombine(
-        desk.keptSessions(ids),
+        adminExecutor.keptSessions(ids),
         (online, stored) -> {
           List<ClientState> states = new ArrayList<>(ids.size());
           for (String id : ids) {
@@ -184,17 +190,18 @@ public final class Clients {
 
   /// The node to which a client is connected; null: it is offline or unknown.
   public @Nullable String nodeOf(String clientId) {
-    return directory.nodeOf(clientId);
+    return sessionRegistry.nodeOf(clientId);
   }
 
   /// @return empty unless it is connected to this node
   public CompletableFuture<Optional<Client>> connected(String clientId) {
-    return desk.askSessions(List.of(clientId), Session::client)
+    return adminExecutor
+        .querySessions(List.of(clientId), Session::client)
         .thenApply(found -> Optional.ofNullable(found.get(clientId)));
   }
 
   public int connectedCount() {
-    return directory.size();
+    return sessionRegistry.size();
   }
 
   /// Closes a client's connection.
@@ -209,7 +216,8 @@ public final class Clients {
     }
     return closed.thenCompose(
         was ->
-            desk.submit(new Command.EndSession(clientId))
+            adminExecutor
+                .submit(new Command.EndSession(clientId))
                 .thenApply(outcome -> was || outcome.equals(new Outcome.Found(true))));
   }
 
@@ -222,7 +230,7 @@ public final class Clients {
 
   private CompletableFuture<Boolean> close(
       String clientId, BiConsumer<SessionConnection.Termination, Runnable> how) {
-    Session session = directory.get(clientId);
+    Session session = sessionRegistry.get(clientId);
     if (session == null) {
       return CompletableFuture.completedFuture(false);
     }
@@ -251,7 +259,8 @@ public final class Clients {
     List<String> ids = ids(all, after, limit + 1);
     List<String> some = ids.subList(0, Math.min(limit, ids.size()));
     String next = ids.size() > limit ? some.getLast() : null;
-    return desk.keptSessions(some)
+    return adminExecutor
+        .keptSessions(some)
         .thenApply(
             kept ->
                 new Page<>(some.stream().filter(kept::containsKey).map(kept::get).toList(), next));
@@ -259,28 +268,29 @@ public final class Clients {
 
   /// The stored sessions of these clients, by client ID. Clients without one are left out.
   public CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
-    return desk.keptSessions(clientIds);
+    return adminExecutor.keptSessions(clientIds);
   }
 
   /// The messages in the queue of a persistent session that it has not received or not
   /// acknowledged, in order.
   public CompletableFuture<List<QueueEntry>> queue(String clientId, long from, int limit) {
-    return desk.askState(state -> state.readQueue(clientId, from, limit, QUEUE_PAGE_BYTES_MAX));
+    return adminExecutor.queryState(
+        state -> state.readQueue(clientId, from, limit, QUEUE_PAGE_BYTES_MAX));
   }
 
   /// The messages that a client has received but not acknowledged, oldest first.
   ///
   /// @return null if it is not connected
   public CompletableFuture<@Nullable List<InFlight>> inFlight(String clientId) {
-    return desk.askSessions(
-            List.of(clientId), session -> session.outbound().flow().inFlight(65_535))
+    return adminExecutor
+        .querySessions(List.of(clientId), session -> session.outbound().flow().inFlight(65_535))
         .thenApply(found -> found.get(clientId));
   }
 
   /// Entries of a persistent session's queue, by sequence.
   public CompletableFuture<Map<Long, QueueEntry>> queueEntries(
       String clientId, List<Long> sequences) {
-    return desk.askState(
+    return adminExecutor.queryState(
         state -> {
           Map<Long, QueueEntry> found = new HashMap<>();
           long next = Long.MIN_VALUE;

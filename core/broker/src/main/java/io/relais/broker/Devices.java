@@ -12,24 +12,26 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// Owner: any thread.
 public final class Devices {
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
 
-  Devices(AdminExecutor desk) {
-    this.desk = desk;
+  Devices(AdminExecutor adminExecutor) {
+    this.adminExecutor = adminExecutor;
   }
 
   /// Everything that the loops remember, in no order. A client ID can have several parts.
   public CompletableFuture<List<DeviceFacts>> remembered() {
-    return desk.askLoops(loop -> loop.devices().all());
+    return adminExecutor.queryLoops(loop -> loop.devices().all());
   }
 
   /// The facts about these client IDs. Unknown ones are left out.
   public CompletableFuture<List<DeviceFacts>> of(List<String> clientIds) {
     // In this order, a client that is just leaving is in at least one of the answers.
-    return desk.askSessions(clientIds, session -> session.visit(DeviceFacts.Visit.OPEN, null))
+    return adminExecutor
+        .querySessions(clientIds, session -> session.visit(DeviceFacts.Visit.OPEN, null))
         .thenCompose(
             open ->
-                desk.askLoops(loop -> loop.devices().of(clientIds))
+                adminExecutor
+                    .queryLoops(loop -> loop.devices().of(clientIds))
                     .thenApply(past -> joined(open, past)));
   }
 
@@ -43,7 +45,7 @@ public final class Devices {
 
   /// Forgets the past of a client ID. Its connection and its session stay.
   public CompletableFuture<?> forget(String clientId) {
-    return desk.askLoops(
+    return adminExecutor.queryLoops(
         loop -> {
           loop.devices().forget(clientId);
           return List.of();

@@ -25,26 +25,26 @@ public final class History {
   private final Watches watches;
   private final Drops drops;
   private final List<LoopParts> loops;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
 
   History(
       SubscriptionTree tree,
       Watches watches,
       Drops drops,
       List<LoopParts> loops,
-      AdminExecutor desk) {
+      AdminExecutor adminExecutor) {
     this.tree = tree;
     this.watches = watches;
     this.drops = drops;
     this.loops = loops;
-    this.desk = desk;
+    this.adminExecutor = adminExecutor;
   }
 
   /// The recent packets and events of a client, oldest first.
   public CompletableFuture<List<TimelineEntry>> timeline(String clientId) {
     String remembered = Timeline.shortened(clientId);
-    return desk.askLoops(
-            loop -> loop.timeline().entries(entry -> entry.clientId().equals(remembered)))
+    return adminExecutor
+        .queryLoops(loop -> loop.timeline().entries(entry -> entry.clientId().equals(remembered)))
         .thenApply(
             entries ->
                 entries.stream()
@@ -56,7 +56,8 @@ public final class History {
 
   /// Recent messages and what happened to them, newest first.
   public CompletableFuture<List<MessageTrace>> traces(Predicate<MessageTrace> wanted, int limit) {
-    return desk.askLoops(loop -> loop.traces().newest(wanted, limit))
+    return adminExecutor
+        .queryLoops(loop -> loop.traces().newest(wanted, limit))
         .thenApply(
             traces ->
                 traces.stream()
@@ -83,7 +84,7 @@ public final class History {
       return CompletableFuture.completedFuture(null);
     }
     watches.add(watch);
-    return lookForWatches();
+    return refreshWatches();
   }
 
   public CompletableFuture<Void> unwatch(Watch watch) {
@@ -92,16 +93,16 @@ public final class History {
       return CompletableFuture.completedFuture(null);
     }
     watches.remove(watch);
-    return lookForWatches();
+    return refreshWatches();
   }
 
-  private CompletableFuture<Void> lookForWatches() {
+  private CompletableFuture<Void> refreshWatches() {
     return CompletableFuture.allOf(
         loops.stream()
             .map(
                 loop ->
                     CompletableFuture.runAsync(
-                        () -> loop.connections().forEach(one -> one.trace().lookForWatches()),
+                        () -> loop.connections().forEach(one -> one.trace().refreshWatches()),
                         loop.loop().eventLoop()))
             .toArray(CompletableFuture[]::new));
   }

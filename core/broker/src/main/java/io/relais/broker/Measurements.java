@@ -34,7 +34,7 @@ public final class Measurements {
   private final SubscriptionTree tree;
   private final List<LoopParts> loops;
   private final IntSupplier connectionsMax;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
   private final NodeCounters counters;
   private final ListenerCounters listenerCounters;
   private final RemoteNodes remote;
@@ -46,7 +46,7 @@ public final class Measurements {
       SubscriptionTree tree,
       List<LoopParts> loops,
       IntSupplier connectionsMax,
-      AdminExecutor desk,
+      AdminExecutor adminExecutor,
       NodeCounters counters,
       ListenerCounters listenerCounters,
       RemoteNodes remote) {
@@ -55,7 +55,7 @@ public final class Measurements {
     this.tree = tree;
     this.loops = loops;
     this.connectionsMax = connectionsMax;
-    this.desk = desk;
+    this.adminExecutor = adminExecutor;
     this.counters = counters;
     this.listenerCounters = listenerCounters;
   }
@@ -112,7 +112,7 @@ public final class Measurements {
   /// @param index the index of a loop, or [#loops()] for the applier
   public CompletableFuture<?> reach(int index) {
     if (index == loops()) {
-      return desk.askState(state -> Boolean.TRUE);
+      return adminExecutor.queryState(state -> Boolean.TRUE);
     }
     return CompletableFuture.runAsync(() -> {}, loops.get(index).loop().eventLoop());
   }
@@ -167,10 +167,12 @@ public final class Measurements {
 
   /// The slowest subscribers of each loop, in no order.
   public CompletableFuture<List<SlowSubscriber>> slowSubscribers() {
-    return desk.askLoops(loop -> loop.slow().worst(store.logTimeMillis()))
+    return adminExecutor
+        .queryLoops(loop -> loop.slow().worst(store.logTimeMillis()))
         .thenCompose(
             slow ->
-                desk.keptSessions(slow.stream().map(SlowSubscriber::clientId).toList())
+                adminExecutor
+                    .keptSessions(slow.stream().map(SlowSubscriber::clientId).toList())
                     .thenApply(
                         kept ->
                             slow.stream()
@@ -186,7 +188,7 @@ public final class Measurements {
   }
 
   public CompletableFuture<?> forgetSlowSubscribers() {
-    return desk.askLoops(
+    return adminExecutor.queryLoops(
         loop -> {
           loop.slow().clear();
           return List.of();

@@ -40,7 +40,7 @@ public final class Messages {
   private final AppliedMessages applied;
   private final List<Distributor> distributors;
   private final Supplier<BrokerSettings> settings;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
 
   Messages(
       Store store,
@@ -49,14 +49,14 @@ public final class Messages {
       AppliedMessages applied,
       List<Distributor> distributors,
       Supplier<BrokerSettings> settings,
-      AdminExecutor desk) {
+      AdminExecutor adminExecutor) {
     this.settings = settings;
     this.store = store;
     this.tree = tree;
     this.remote = remote;
     this.applied = applied;
     this.distributors = distributors;
-    this.desk = desk;
+    this.adminExecutor = adminExecutor;
   }
 
   /// Publishes a message. Access rules do not apply.
@@ -90,14 +90,15 @@ public final class Messages {
     }
     CompletableFuture<Outcome> queued =
         message.qos() > 0 && store.isPersistent(clientId)
-            ? desk.submit(new Command.QueueFor(clientId, message))
+            ? adminExecutor.submit(new Command.QueueFor(clientId, message))
             : CompletableFuture.completedFuture(Outcome.DONE);
     return queued.thenCompose(
         outcome -> {
           Administration.Refused.throwIf(outcome);
           return outcome.equals(new Outcome.Found(true))
               ? CompletableFuture.completedFuture(true)
-              : desk.askSessions(List.of(clientId), session -> sendTo(session, message))
+              : adminExecutor
+                  .querySessions(List.of(clientId), session -> sendTo(session, message))
                   .thenApply(sent -> sent.getOrDefault(clientId, false));
         });
   }
@@ -125,8 +126,8 @@ public final class Messages {
   private CompletableFuture<AckLevel> delay(Message message, DelayedTopic delayed) {
     long millis = delayed.seconds() * 1000;
     long dueMillis = store.logTimeMillis() + millis;
-    return desk.submit(
-            new Command.Delay(message.delayed(delayed.topic(), millis), dueMillis, null, 0, 0))
+    return adminExecutor
+        .submit(new Command.Delay(message.delayed(delayed.topic(), millis), dueMillis, null, 0, 0))
         .thenApply(
             outcome -> {
               Administration.Refused.throwIf(outcome);
@@ -263,11 +264,11 @@ public final class Messages {
 
   public CompletableFuture<RetainedPage> retained(
       String filter, @Nullable String after, int limit) {
-    return desk.askState(state -> state.readRetained(filter, after, limit));
+    return adminExecutor.queryState(state -> state.readRetained(filter, after, limit));
   }
 
   /// Messages that will be published later, in the order in which they were received.
   public CompletableFuture<List<DelayedMessage>> delayed(long afterId, int limit) {
-    return desk.askState(state -> state.readDelayed(afterId, limit));
+    return adminExecutor.queryState(state -> state.readDelayed(afterId, limit));
   }
 }

@@ -24,19 +24,19 @@ public final class NamedQueues {
   private final SubscriptionTree tree;
   private final ConfiguredQueues configuredQueues;
   private final Loop loop;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
 
   NamedQueues(
       Store store,
       SubscriptionTree tree,
       ConfiguredQueues configuredQueues,
       Loop loop,
-      AdminExecutor desk) {
+      AdminExecutor adminExecutor) {
     this.store = store;
     this.tree = tree;
     this.configuredQueues = configuredQueues;
     this.loop = loop;
-    this.desk = desk;
+    this.adminExecutor = adminExecutor;
   }
 
   /// Creates the configured queues. One that is no longer configured stays, with its messages.
@@ -47,7 +47,8 @@ public final class NamedQueues {
             .filter(one -> !store.durable().hasQueue(one))
             .map(
                 one ->
-                    desk.submit(new Command.OpenQueue(one, Integer.MAX_VALUE))
+                    adminExecutor
+                        .submit(new Command.OpenQueue(one, Integer.MAX_VALUE))
                         .thenAccept(Administration.Refused::throwIf))
             .toArray(CompletableFuture<?>[]::new));
   }
@@ -57,12 +58,12 @@ public final class NamedQueues {
   }
 
   public CompletableFuture<List<KeptQueue>> list() {
-    return desk.askState(KeptState::namedQueues);
+    return adminExecutor.queryState(KeptState::namedQueues);
   }
 
   /// Also those of shared groups.
   public CompletableFuture<List<KeptState.Depth>> depths(int limit) {
-    return desk.askState(state -> state.depths(limit));
+    return adminExecutor.queryState(state -> state.depths(limit));
   }
 
   /// The connected consumers on all nodes.
@@ -74,7 +75,8 @@ public final class NamedQueues {
 
   /// Deletes a queue with its messages and subscriptions, and disconnects its consumers.
   public CompletableFuture<Void> delete(SubscriptionFilter queue) {
-    return desk.submit(new Command.DropQueue(queue))
+    return adminExecutor
+        .submit(new Command.DropQueue(queue))
         .thenAcceptAsync(
             outcome -> {
               Administration.Refused.throwIf(outcome);

@@ -66,7 +66,7 @@ final class NodeEffects implements Effects {
     }
   }
 
-  private final SessionRegistry directory;
+  private final SessionRegistry sessionRegistry;
   private final Dispatchers dispatchers;
   private final Drops drops;
   private final LongSupplier logTimeMillis;
@@ -91,7 +91,7 @@ final class NodeEffects implements Effects {
       List<LoopParts> loops,
       SubscriptionTree tree,
       RemoteNodes remote,
-      SessionRegistry directory,
+      SessionRegistry sessionRegistry,
       Dispatchers dispatchers,
       DocumentChanges documents,
       Drops drops,
@@ -102,7 +102,7 @@ final class NodeEffects implements Effects {
     this.remote = remote;
     this.wakes = new Wakes[loops.size()];
     Arrays.setAll(wakes, i -> new Wakes());
-    this.directory = directory;
+    this.sessionRegistry = sessionRegistry;
     this.dispatchers = dispatchers;
     this.documents = documents;
     this.drops = drops;
@@ -119,7 +119,7 @@ final class NodeEffects implements Effects {
 
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {
-    Session session = directory.get(clientId);
+    Session session = sessionRegistry.get(clientId);
     if (session != null) {
       heldBytes += wakes[session.loop().index()].add(session, epoch, entry);
     }
@@ -191,7 +191,8 @@ final class NodeEffects implements Effects {
   @Override
   public void entrusted(long position, Message message, List<Command.Served> served) {
     for (Command.Served one : served) {
-      remote.entrust(one.node(), new UnconfirmedMessages.Entry(position, message, one.group()));
+      remote.trackUnconfirmed(
+          one.node(), new UnconfirmedMessages.Entry(position, message, one.group()));
     }
   }
 
@@ -203,7 +204,7 @@ final class NodeEffects implements Effects {
 
   @Override
   public void taken(String clientId, long epoch) {
-    Session session = directory.get(clientId);
+    Session session = sessionRegistry.get(clientId);
     if (session != null) {
       // As a task, because the answer to the older claim may still be on its way to this loop.
       session.loop().eventLoop().execute(() -> session.connection().life().onSessionTaken(epoch));
@@ -249,7 +250,7 @@ final class NodeEffects implements Effects {
     }
     published.flush();
     if (chosenAt != 0) {
-      remote.tellReached(chosenAt);
+      remote.reportReached(chosenAt);
       chosenAt = 0;
     }
     for (int i = 0; i < wakes.length; i++) {

@@ -26,7 +26,7 @@ public final class ReplayStreams {
   /// The streams may have this size however full the disk is. It is also the limit in memory.
   private static final long SMALL_BYTES = 64 << 20;
 
-  private static final long LOOK_MILLIS = 1_000;
+  private static final long POLL_INTERVAL_MILLIS = 1_000;
 
   /// An entry of `streams` in the configuration.
   public record Wanted(String name, String filter, Duration retention) {}
@@ -35,16 +35,16 @@ public final class ReplayStreams {
   public record Status(String name, StreamState state, int consumers) {}
 
   private final Store store;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
   private final Loop loop;
   private List<Wanted> wanted = List.of();
   private long configuredBytes;
   private boolean hasBegun;
   private int unanswered;
 
-  ReplayStreams(Store store, Loop loop, AdminExecutor desk) {
+  ReplayStreams(Store store, Loop loop, AdminExecutor adminExecutor) {
     this.store = store;
-    this.desk = desk;
+    this.adminExecutor = adminExecutor;
     this.loop = loop;
   }
 
@@ -73,7 +73,10 @@ public final class ReplayStreams {
                 var unused =
                     loop.eventLoop()
                         .scheduleWithFixedDelay(
-                            this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                            this::poll,
+                            POLL_INTERVAL_MILLIS,
+                            POLL_INTERVAL_MILLIS,
+                            TimeUnit.MILLISECONDS);
               }
             });
     return done;
@@ -95,7 +98,7 @@ public final class ReplayStreams {
     return new Command.WantReplayStreams(self(), streams);
   }
 
-  private void look() {
+  private void poll() {
     if (unanswered > 0) {
       return;
     }
@@ -178,7 +181,7 @@ public final class ReplayStreams {
 
   /// Sorted by name.
   public CompletableFuture<List<Status>> list() {
-    return desk.askLoops(one -> one.replays().streams()).thenApply(this::statuses);
+    return adminExecutor.queryLoops(one -> one.replays().streams()).thenApply(this::statuses);
   }
 
   private List<Status> statuses(List<Long> followed) {

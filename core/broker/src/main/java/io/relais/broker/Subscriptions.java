@@ -54,24 +54,24 @@ public final class Subscriptions {
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
   private final Store store;
-  private final SessionRegistry directory;
+  private final SessionRegistry sessionRegistry;
   private final SubscriptionTree tree;
   private final List<Distributor> distributors;
-  private final AdminExecutor desk;
+  private final AdminExecutor adminExecutor;
   private final Clients clients;
 
   Subscriptions(
       Store store,
-      SessionRegistry directory,
+      SessionRegistry sessionRegistry,
       SubscriptionTree tree,
       List<Distributor> distributors,
-      AdminExecutor desk,
+      AdminExecutor adminExecutor,
       Clients clients) {
     this.store = store;
-    this.directory = directory;
+    this.sessionRegistry = sessionRegistry;
     this.tree = tree;
     this.distributors = distributors;
-    this.desk = desk;
+    this.adminExecutor = adminExecutor;
     this.clients = clients;
   }
 
@@ -117,9 +117,9 @@ public final class Subscriptions {
   private CompletableFuture<List<SubscriptionState>> listOf(
       List<String> ids, @Nullable String afterClient, @Nullable String afterFilter, int limit) {
     CompletableFuture<Map<String, List<StoredSubscription>>> connected =
-        desk.askSessions(ids, session -> session.subscriptions().all());
+        adminExecutor.querySessions(ids, session -> session.subscriptions().all());
     return connected.thenCombine(
-        desk.keptSessions(ids),
+        adminExecutor.keptSessions(ids),
         (online, stored) -> {
           List<SubscriptionState> found = new ArrayList<>();
           for (String id : ids) {
@@ -148,7 +148,8 @@ public final class Subscriptions {
   /// The subscriptions of these clients, in the order of the ids. Clients that are gone are left
   /// out.
   public CompletableFuture<List<ClientSubscriptions>> of(List<String> clientIds) {
-    return desk.askSessions(
+    return adminExecutor
+        .querySessions(
             clientIds,
             session ->
                 new ClientSubscriptions(
@@ -159,7 +160,8 @@ public final class Subscriptions {
   private CompletableFuture<List<ClientSubscriptions>> withThoseAway(
       List<String> clientIds, Map<String, ClientSubscriptions> connected) {
     List<String> others = clientIds.stream().filter(id -> !connected.containsKey(id)).toList();
-    return desk.keptSessions(others)
+    return adminExecutor
+        .keptSessions(others)
         .thenApply(
             stored -> {
               List<ClientSubscriptions> all = new ArrayList<>(clientIds.size());
@@ -206,9 +208,10 @@ public final class Subscriptions {
   /// @return empty while the session changes hands
   private CompletableFuture<Optional<Boolean>> tryToEnd(
       String clientId, SubscriptionFilter filter) {
-    Session session = directory.get(clientId);
+    Session session = sessionRegistry.get(clientId);
     if (session == null) {
-      return desk.submit(new Command.Withdraw(clientId, List.of(filter)))
+      return adminExecutor
+          .submit(new Command.Withdraw(clientId, List.of(filter)))
           .thenApply(
               outcome ->
                   outcome instanceof Outcome.Unsubscribed ended
@@ -244,7 +247,8 @@ public final class Subscriptions {
     List<String> some = filters.subList(0, Math.min(limit, filters.size()));
     String next = filters.size() > limit ? some.getLast() : null;
     var counts = new AtomicIntegerArray(some.size());
-    return desk.askLoops(
+    return adminExecutor
+        .queryLoops(
             loop -> {
               countTransient(loop.loop(), some, counts);
               return List.<FilterState>of();
@@ -357,7 +361,7 @@ public final class Subscriptions {
               });
     }
     return all.thenCombine(
-        desk.askState(state -> state.matching(topic)),
+        adminExecutor.queryState(state -> state.matching(topic)),
         (connected, stored) -> {
           Map<String, List<StoredSubscription>> sessions = new LinkedHashMap<>(connected);
           stored
@@ -399,7 +403,8 @@ public final class Subscriptions {
   }
 
   private CompletableFuture<Set<String>> those(List<String> clientIds, Predicate<Outbound> wanted) {
-    return desk.askSessions(clientIds, session -> wanted.test(session.outbound()))
+    return adminExecutor
+        .querySessions(clientIds, session -> wanted.test(session.outbound()))
         .thenApply(
             answers -> {
               answers.values().removeIf(holds -> !holds);

@@ -164,7 +164,7 @@ public final class OneLoop implements AutoCloseable {
             List.of(),
             memoryBytes,
             false);
-    var directory = new SessionRegistry(store);
+    var sessionRegistry = new SessionRegistry(store);
     var router = new Router(tree, store.durable(), 1, List.of());
     loop =
         new Loop(
@@ -176,7 +176,7 @@ public final class OneLoop implements AutoCloseable {
             new Drops(),
             tree::meterDrop,
             () -> Tenancy.NONE);
-    parts = LoopParts.of(loop, node, router, directory, new AtomicInteger());
+    parts = LoopParts.of(loop, node, router, sessionRegistry, new AtomicInteger());
     List<Distributor> distributors = List.of(parts.distributor());
     dispatchers = new Dispatchers(List.of(loop), tree, false);
     remote =
@@ -185,7 +185,7 @@ public final class OneLoop implements AutoCloseable {
             tree,
             dispatchers,
             distributors,
-            new LocalClients(loop, directory, store),
+            new LocalClients(loop, sessionRegistry, store),
             new Rates(RateSettings.OFF, 1, 100, false));
     applied = new AppliedMessages(parts.distributor(), new LoopBackpressure());
     parts.distributor().start(distributors);
@@ -250,7 +250,7 @@ public final class OneLoop implements AutoCloseable {
           new Subscription(outbound, new StoredSubscription(filter, qos, false, false, 0, 0));
       subscription.isAnswered = true;
       if (filter.isShared()) {
-        outbound.groupMember().tellLoad(filter);
+        outbound.groupMember().startReportingLoad(filter);
         tree.join(subscription);
         dispatchers.onMembers(filter);
       } else {

@@ -25,7 +25,7 @@ final class AbsentNodes {
   /// clients may be on other nodes, and their wills are due.
   static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
-  private static final Duration LOOKS_EACH = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final int ENTRY_CHARS_MAX = 1 << 20; // client IDs can be long
 
   private final String node;
@@ -38,8 +38,8 @@ final class AbsentNodes {
 
   AbsentNodes(
       String node, State state, ReplicatedLog log, @Nullable KnownMembers members, Clock clock) {
-    this.looks = new Interval(clock, LOOKS_EACH);
-    looks.endAfter(LOOKS_EACH);
+    this.looks = new Interval(clock, CHECK_INTERVAL);
+    looks.endAfter(CHECK_INTERVAL);
     this.node = node;
     this.state = state;
     this.log = log;
@@ -52,7 +52,7 @@ final class AbsentNodes {
   }
 
   /// @return the commands to send now, if any
-  List<Command> look() {
+  List<Command> poll() {
     if (!left.isEmpty()) {
       return List.of(left.remove());
     }

@@ -43,7 +43,7 @@ final class CheckpointKeeper implements AutoCloseable {
   private long bytes;
   private long madeNanos;
 
-  /// @param wake lets the applier call [#look] soon
+  /// @param wake lets the applier call [#poll] soon
   /// @param thread is closed with this
   CheckpointKeeper(
       CheckpointStorage checkpoints,
@@ -115,7 +115,7 @@ final class CheckpointKeeper implements AutoCloseable {
   /// Called between two entries.
   ///
   /// @throws StoreFailure if a checkpoint cannot be made
-  void look(Position last) {
+  void poll(Position last) {
     if (isPrepared) {
       isPrepared = false;
       link(last);

@@ -43,7 +43,7 @@ public final class ClusterControl {
   private static final Duration STORE_MAX = Duration.ofSeconds(15);
   private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
   private static final Duration LINKS_MAX = Duration.ofSeconds(1);
-  private static final long LOOKS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// A request cannot be carried out. The message tells the operator why.
   public static final class Refused extends Exception {
@@ -598,7 +598,7 @@ public final class ClusterControl {
       if (clock.nanos() - start > most.toNanos() || Thread.currentThread().isInterrupted()) {
         return false;
       }
-      pause.accept(LOOKS_EACH_NANOS);
+      pause.accept(CHECK_INTERVAL_NANOS);
     }
     return true;
   }

@@ -179,7 +179,7 @@ public final class ClusterNode {
                   settings, server, data.checkpoints, transfer, peers, data.logFolder, clock);
       connections = new Connections(peers, addresses, transfer, external);
       addresses.followBy(peers::setMembers);
-      settings.configured().addresses().forEach(peers::lookAlsoAt);
+      settings.configured().addresses().forEach(peers::addFallbackAddress);
       return peers;
     }
 
@@ -258,7 +258,7 @@ public final class ClusterNode {
               member -> members.roster().votes(member),
               settings.tls(),
               own.phase() == Membership.Phase.CREATING ? List.of(settings.node()) : List.of(),
-              settings.patience(),
+              settings.timeout(),
               open.peers::sendEntry,
               open.peers.logLinks()),
           replica,

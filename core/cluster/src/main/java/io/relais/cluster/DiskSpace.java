@@ -22,7 +22,7 @@ final class DiskSpace {
           DropReason.DISK_FULL,
           "The disk of the broker is nearly full (limits.disk-reserve-bytes)");
 
-  private static final long LOOKS_EACH_MILLIS = 200;
+  private static final long CHECK_INTERVAL_MILLIS = 200;
   private static final long RECLAIMS_EACH_MILLIS = 2_000;
 
   private final Tables tables;
@@ -36,7 +36,7 @@ final class DiskSpace {
   DiskSpace(Tables tables, long reserveBytes) {
     this.tables = tables;
     this.reserveBytes = reserveBytes;
-    look(0, true);
+    poll(0, true);
   }
 
   /// Any thread.
@@ -88,12 +88,12 @@ final class DiskSpace {
   }
 
   /// Called between batches. Checks the disk from time to time.
-  void look(long nowMillis) {
-    look(nowMillis, usable - 2 * taken < reserveBytes && taken > 0);
+  void poll(long nowMillis) {
+    poll(nowMillis, usable - 2 * taken < reserveBytes && taken > 0);
   }
 
-  private void look(long nowMillis, boolean atOnce) {
-    if (!atOnce && nowMillis - lookedAt < LOOKS_EACH_MILLIS) {
+  private void poll(long nowMillis, boolean atOnce) {
+    if (!atOnce && nowMillis - lookedAt < CHECK_INTERVAL_MILLIS) {
       return;
     }
     lookedAt = nowMillis;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class HealthMonitor {
   /// The node runs this much longer, so that the others learn why it stops. A removed node may also
   /// have to answer the request that removed it.
-  static final Duration FAREWELL = Duration.ofMillis(1_200);
+  static final Duration REMOVAL_GRACE_PERIOD = Duration.ofMillis(1_200);
 
   private final Path data;
   private final KnownMembers members;
@@ -50,7 +50,7 @@ final class HealthMonitor {
     if (found == null) {
       reason = findReason(own, cluster, voters, original, damage);
       reasonNanos = clock.nanos();
-    } else if (clock.nanos() - reasonNanos >= FAREWELL.toNanos()) {
+    } else if (clock.nanos() - reasonNanos >= REMOVAL_GRACE_PERIOD.toNanos()) {
       throw found;
     }
   }

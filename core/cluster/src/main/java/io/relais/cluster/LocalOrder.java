@@ -114,7 +114,7 @@ final class LocalOrder implements Order {
         requests.gather(batch, BATCH_BYTES);
       }
       long now = own.logTimeMillis();
-      space.look(now);
+      space.poll(now);
       boolean idle = batch.isEmpty() && state.nextDueMillis() > now && !state.hasGarbage();
       if (!idle) {
         apply(batch, now);

@@ -63,13 +63,13 @@ final class Proposal {
           try {
             receipt = log.propose(bytes);
           } finally {
-            againAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(patience(receipt));
+            againAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(timeout(receipt));
             isSending = false;
           }
         });
   }
 
-  private long patience(Receipt receipt) {
+  private long timeout(Receipt receipt) {
     return switch (receipt) {
       case TAKEN -> TAKEN_MILLIS + bytes.length / TAKEN_BYTES_PER_MILLI;
       case UNKNOWN -> UNKNOWN_MILLIS + bytes.length / UNKNOWN_BYTES_PER_MILLI;

@@ -60,7 +60,7 @@ final class ReplicatedOrder implements Order {
 
   /// How long a command may wait for others if no client is waiting for it. An entry costs far more
   /// than the commands in it.
-  private static final long COMPANY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// How long the node tries to send its last entries when it stops. Without a majority, this
   /// cannot succeed.
@@ -242,11 +242,11 @@ final class ReplicatedOrder implements Order {
     if (next != null) {
       apply(next);
     }
-    space.look(own.logTimeMillis());
+    space.poll(own.logTimeMillis());
     sendAgainIfLost();
     cancelEntryToFormerLeader();
     if (checkpoints != null) {
-      checkpoints.look(entries.last());
+      checkpoints.poll(entries.last());
     }
     if (sent == null) {
       sendNextOfJoin();
@@ -342,7 +342,7 @@ final class ReplicatedOrder implements Order {
       apply(next);
     }
     // Also while entries of others come without end.
-    lookAround();
+    runHousekeeping();
     // Absent nodes come first, because there may always be commands of this node.
     boolean isBusy =
         !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
@@ -379,10 +379,10 @@ final class ReplicatedOrder implements Order {
   }
 
   /// Tasks that are done from time to time.
-  private void lookAround() {
-    space.look(own.logTimeMillis());
-    slow.look(clock.nanos());
-    tellWhoLeads();
+  private void runHousekeeping() {
+    space.poll(own.logTimeMillis());
+    slow.poll(clock.nanos());
+    reportLeader();
     cancelEntryToFormerLeader();
     if (hasFetched()) {
       throw new StoreFailure(
@@ -404,7 +404,7 @@ final class ReplicatedOrder implements Order {
     }
   }
 
-  private void tellWhoLeads() {
+  private void reportLeader() {
     String now = log.leader();
     if (!Objects.equals(now, leader)) {
       leader = now;
@@ -426,7 +426,7 @@ final class ReplicatedOrder implements Order {
 
   private void keepCheckpoints() {
     if (checkpoints != null) {
-      checkpoints.look(entries.last());
+      checkpoints.poll(entries.last());
       if (checkpoints.takeDue()) {
         log.requestCheckpoint();
       }
@@ -434,7 +434,7 @@ final class ReplicatedOrder implements Order {
   }
 
   private boolean giveUpAbsentNodes() {
-    List<Command> commands = sent == null ? absent.look() : List.of();
+    List<Command> commands = sent == null ? absent.poll() : List.of();
     if (!commands.isEmpty()) {
       send(commands);
     }
@@ -459,7 +459,7 @@ final class ReplicatedOrder implements Order {
     if (gathered.isEmpty()) {
       return hasRead || sendBecauseOfTime() || sendOwedReport();
     }
-    boolean isAwaited = now || clock.nanos() - gatheredNanos >= COMPANY_NANOS;
+    boolean isAwaited = now || clock.nanos() - gatheredNanos >= LINGER_NANOS;
     boolean needsEntry = false;
     for (Request request : gathered) {
       needsEntry |= request instanceof Submission || request.isAwaited();
@@ -573,7 +573,7 @@ final class ReplicatedOrder implements Order {
     long quietNanos = clock.nanos() - madeNanos;
     boolean isDue =
         check.owesReport() && quietNanos > SECOND_NANOS
-            || state.awaitsBatchOf(node) && quietNanos > COMPANY_NANOS;
+            || state.awaitsBatchOf(node) && quietNanos > LINGER_NANOS;
     if (isDue) {
       send(List.of());
     }

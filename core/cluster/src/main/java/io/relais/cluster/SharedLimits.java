@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class SharedLimits {
   private static final Logger LOG = LoggerFactory.getLogger(SharedLimits.class);
   private static final Duration START_MAX = Duration.ofSeconds(5);
-  private static final Duration START_LOOKS_EACH = Duration.ofMillis(100);
+  private static final Duration START_POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Clock clock;
   private final KnownMembers members;
@@ -76,7 +76,7 @@ final class SharedLimits {
         first = agreed(others);
         break;
       }
-      pause.accept(START_LOOKS_EACH.toNanos());
+      pause.accept(START_POLL_INTERVAL.toNanos());
     }
     mayChange = true;
     return first;

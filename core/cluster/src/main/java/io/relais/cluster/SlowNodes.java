@@ -54,7 +54,7 @@ final class SlowNodes {
     bytes += entryBytes;
   }
 
-  void look(long nowNanos) {
+  void poll(long nowNanos) {
     if (Math.abs(nowNanos - lookedNanos) < EACH_NANOS) {
       return;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its monitor guards it. It has a virtual thread until [#end].
 final class StartWatch {
-  private static final long LOOKS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final Duration INTERRUPTS_EACH = Duration.ofSeconds(5); // time to clean up
 
   private final StartDiagnosis diagnosis;
@@ -35,8 +35,8 @@ final class StartWatch {
         .name("relais-start-watch")
         .start(
             () -> {
-              while (look()) {
-                LockSupport.parkNanos(LOOKS_EACH_NANOS);
+              while (poll()) {
+                LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
               }
             });
   }
@@ -47,7 +47,7 @@ final class StartWatch {
     return refusal;
   }
 
-  private synchronized boolean look() {
+  private synchronized boolean poll() {
     if (ended) {
       return false;
     }

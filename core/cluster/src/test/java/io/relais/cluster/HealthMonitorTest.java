@@ -48,7 +48,7 @@ class HealthMonitorTest {
       throws IOException {
     for (int i = 0; i < 2; i++) {
       monitor.step(own, Majority.of(own, List.of(others)), VOTERS, original, damage);
-      clock.advance(HealthMonitor.FAREWELL);
+      clock.advance(HealthMonitor.REMOVAL_GRACE_PERIOD);
     }
   }
 

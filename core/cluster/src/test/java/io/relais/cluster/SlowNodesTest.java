@@ -58,7 +58,7 @@ class SlowNodesTest {
     long nanos = Duration.ofSeconds(second).toNanos();
     applied = appliedByOther;
     slow.onApplied(second, bytes, nanos);
-    slow.look(nanos);
+    slow.poll(nanos);
   }
 
   private Presence other() {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: any thread.
 public final class ClusterCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterCertificates.class);
-  private static final long BETWEEN_LOOKS_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final String ALIAS = "node";
   private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
@@ -55,7 +55,7 @@ public final class ClusterCertificates {
 
   private synchronized Current current() {
     long now = System.nanoTime();
-    if (now - lookedNanos < BETWEEN_LOOKS_NANOS) {
+    if (now - lookedNanos < POLL_INTERVAL_NANOS) {
       return current;
     }
     lookedNanos = now;

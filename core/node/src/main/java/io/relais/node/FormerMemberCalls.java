@@ -40,7 +40,8 @@ record FormerMemberCalls(TenantMembers members, RunningConfiguration running, Au
 
   private List<FormerMember> release(Call call) {
     running.follow();
-    if (running.unfit() != null) { // it would release members that have a tenant on other nodes
+    if (running.rejectionReason()
+        != null) { // it would release members that have a tenant on other nodes
       throw ApiException.conflict(
           "This node cannot apply the newest configuration; fix that, or use another node");
     }

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /// configuration.
 final class Listeners {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /// The configuration of one listener.
   private record Wanted(
@@ -79,9 +79,9 @@ final class Listeners {
     for (Open one : open) {
       try {
         one.handle.setAccepting(isReady || !one.as.listener.onlyWhenReady());
-        pause = one.as.listener.onlyWhenReady() ? BETWEEN_LOOKS : pause;
+        pause = one.as.listener.onlyWhenReady() ? POLL_INTERVAL : pause;
       } catch (IOException e) {
-        pause = BETWEEN_LOOKS;
+        pause = POLL_INTERVAL;
         if (errorLog.tryStart()) {
           LOG.error("{}; the node keeps trying", e.getMessage());
         }

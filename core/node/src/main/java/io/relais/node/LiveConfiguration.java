@@ -54,7 +54,7 @@ final class LiveConfiguration implements RunningConfiguration {
   private static final Pattern TENANT_LIMIT =
       Pattern.compile("tenants\\.[^.]+\\.(connections|sessions|queues|stored-bytes|rates\\..+)");
 
-  static final String UNFIT =
+  static final String CONFIG_REJECTED_WARNING =
       "Revision {} of the configuration, which holds on all nodes, does not fit this one and has no"
           + " effect here: {}";
 
@@ -67,14 +67,14 @@ final class LiveConfiguration implements RunningConfiguration {
   private final AuthenticationSources sources;
   private Loaded wanted;
   private Stored stored;
-  private @Nullable String unfit;
+  private @Nullable String rejectionReason;
 
   LiveConfiguration(StartupConfiguration startup, Keyring keyring, Node node, Listeners listeners) {
     this.start = startup.loaded();
     this.schema = start.schema();
     this.wanted = start;
     this.stored = startup.stored();
-    this.unfit = startup.conflict();
+    this.rejectionReason = startup.conflict();
     this.keyring = keyring;
     this.node = node;
     this.broker = node.broker();
@@ -95,8 +95,8 @@ final class LiveConfiguration implements RunningConfiguration {
   }
 
   @Override
-  public synchronized @Nullable String unfit() {
-    return unfit;
+  public synchronized @Nullable String rejectionReason() {
+    return rejectionReason;
   }
 
   @Override
@@ -362,8 +362,8 @@ final class LiveConfiguration implements RunningConfiguration {
       change(wanted, wanted.withStored(next), next);
       node.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
     } catch (IOException | InvalidConfiguration e) {
-      LOG.warn(UNFIT, next.revision(), e.getMessage());
-      unfit = e.getMessage();
+      LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
+      rejectionReason = e.getMessage();
     }
   }
 
@@ -467,7 +467,7 @@ final class LiveConfiguration implements RunningConfiguration {
     broker.administration().store().wantLimits(storeLimits(to.limits()));
     wanted = next;
     stored = nextStored;
-    unfit = null;
+    rejectionReason = null;
     next.warnings().stream()
         .filter(warning -> !base.warnings().contains(warning))
         .forEach(LOG::warn);

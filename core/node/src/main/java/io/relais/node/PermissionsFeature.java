@@ -103,8 +103,8 @@ final class PermissionsFeature implements Feature {
               api.audit().note(call, null, username == null ? null : Map.of("username", username));
               requireAllNodes(
                   username == null
-                      ? clearAll.askOthers(true, NodeRpc.PATIENTLY)
-                      : clearUser.askOthers(username, NodeRpc.PATIENTLY));
+                      ? clearAll.askOthers(true, NodeRpc.LONG_TIMEOUT)
+                      : clearUser.askOthers(username, NodeRpc.LONG_TIMEOUT));
             });
   }
 

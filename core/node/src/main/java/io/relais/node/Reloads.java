@@ -49,13 +49,13 @@ public final class Reloads implements Feature {
                 "0 while the last reload of the configuration has failed",
                 problem == null ? 1 : 0));
     if (file != null && context.configuration().reloadOnChange()) {
-      watch = Worker.platform("reload", () -> context.listeners().isReady() ? look(file) : PERIOD);
+      watch = Worker.platform("reload", () -> context.listeners().isReady() ? poll(file) : PERIOD);
       watch.startAfter(PERIOD);
     }
   }
 
   /// Waits until the file is the same twice, because half of it could be valid and lack the rules.
-  private Duration look(Path file) {
+  private Duration poll(Path file) {
     try {
       byte[] now = Files.readAllBytes(file);
       if (now.length > 0 && Arrays.equals(now, seen) && !Arrays.equals(now, applied)) {

@@ -23,7 +23,7 @@ public interface RunningConfiguration {
   List<String> warnings();
 
   /// Why this node cannot apply the values that the API has set on another node. Null: it can.
-  @Nullable String unfit();
+  @Nullable String rejectionReason();
 
   /// The limits of the store that the cluster does not have as this node wants; null: none.
   @Nullable String unappliedLimits();

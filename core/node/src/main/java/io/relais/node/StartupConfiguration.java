@@ -55,7 +55,7 @@ record StartupConfiguration(
       if (stored == Stored.NONE || !store.isShared() || checksClientsOnlyWith(stored, given)) {
         throw e;
       }
-      LOG.warn(LiveConfiguration.UNFIT, stored.revision(), e.getMessage());
+      LOG.warn(LiveConfiguration.CONFIG_REJECTED_WARNING, stored.revision(), e.getMessage());
       return open(given, stored, e.getMessage(), first, opener, features);
     }
   }

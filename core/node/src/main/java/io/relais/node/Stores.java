@@ -34,7 +34,7 @@ final class Stores {
 
   /// If the leader is silent for this time, the other nodes elect a new one. Pauses of the garbage
   /// collector are shorter.
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final long START_BYTES = 8 << 20;
 
@@ -156,7 +156,7 @@ final class Stores {
         discovery == null ? null : discovery.dns().unresolved(),
         cluster.tls() == null ? null : ClusterCertificates.read(cluster.tls()),
         directory.path(),
-        PATIENCE,
+        TIMEOUT,
         reserveBytes,
         cluster.log() == null ? null : cluster.log().settings().server());
   }

@@ -117,7 +117,8 @@ public final class CallForwarder {
   }
 
   private NodeAnswers<JsonNode> askOthers(Operation operation, Call call) {
-    Duration timeout = operation.method().equals("GET") ? NodeRpc.BRIEFLY : NodeRpc.PATIENTLY;
+    Duration timeout =
+        operation.method().equals("GET") ? NodeRpc.SHORT_TIMEOUT : NodeRpc.LONG_TIMEOUT;
     NodeAnswers<JsonNode> others = calls.askOthers(passed(operation, call), timeout);
     if (!operation.readOnly() && !others.refused().isEmpty()) {
       String node = others.refused().firstKey();

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Owner: any thread that may wait.
 public final class CatchUp {
-  private static final long LOOK_MILLIS = 2;
+  private static final long POLL_INTERVAL_MILLIS = 2;
 
   private final Administration broker;
   private final Clock clock;
@@ -27,17 +27,17 @@ public final class CatchUp {
   public void awaitOthers() {
     ClusterView cluster = broker.store().cluster();
     if (cluster != null && cluster.hasQuorum()) {
-      var unused = applied.askOthers(cluster.committed(), NodeRpc.BRIEFLY);
+      var unused = applied.askOthers(cluster.committed(), NodeRpc.SHORT_TIMEOUT);
     }
   }
 
   private boolean awaitApplied(long index) throws InterruptedException {
     long startNanos = clock.nanos();
     for (ClusterView now; (now = broker.store().cluster()) != null && now.applied() < index; ) {
-      if (clock.nanos() - startNanos > NodeRpc.BRIEFLY.toNanos()) {
+      if (clock.nanos() - startNanos > NodeRpc.SHORT_TIMEOUT.toNanos()) {
         return false;
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
     }
     // The applier may still be working on the last entry.
     var unused = BrokerAnswers.await(broker.measurements().reach(broker.measurements().loops()));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the virtual thread of the call.
 public final class EventStream implements AutoCloseable {
   /// How long a stream waits for an event before it checks whether it should end.
-  public static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  public static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long SIGN_OF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -126,7 +126,7 @@ public final class EventStream implements AutoCloseable {
   }
 
   /// @param inAll the number of dropped events since the start of the stream
-  public void tellDropped(long inAll) throws IOException {
+  public void reportDropped(long inAll) throws IOException {
     if (inAll > toldDropped) {
       send("dropped", Map.of("dropped", inAll - toldDropped));
       toldDropped = inAll;
@@ -136,7 +136,7 @@ public final class EventStream implements AutoCloseable {
   /// Sends an event if other nodes are missing than before.
   ///
   /// @param nodes null: all nodes answer
-  public void tellMissing(@Nullable List<String> nodes) throws IOException {
+  public void reportMissingNodes(@Nullable List<String> nodes) throws IOException {
     if (!Objects.equals(nodes, toldMissing)) {
       send("missing", Map.of("missing", nodes == null ? List.of() : nodes));
       toldMissing = nodes;

@@ -33,10 +33,10 @@ import tools.jackson.databind.ObjectReader;
 /// Owner: any thread that may wait. Limits: those of [Bus#ask].
 public final class NodeRpc {
   /// How long a caller waits for the other nodes if they only have to look something up.
-  public static final Duration BRIEFLY = Duration.ofSeconds(1);
+  public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
   /// The same if they have work to do.
-  public static final Duration PATIENTLY = Duration.ofSeconds(3);
+  public static final Duration LONG_TIMEOUT = Duration.ofSeconds(3);
 
   /// A newer node may send more fields, and an older one fewer.
   public static ObjectReader reader() {
@@ -47,9 +47,9 @@ public final class NodeRpc {
             DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
   }
 
-  /// Replaces [#BRIEFLY] for a node that was too late last time and has not answered since.
+  /// Replaces [#SHORT_TIMEOUT] for a node that was too late last time and has not answered since.
   /// Otherwise a node that hangs would slow down every call.
-  private static final Duration BARELY = Duration.ofMillis(100);
+  private static final Duration UNRESPONSIVE_NODE_TIMEOUT = Duration.ofMillis(100);
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeRpc.class);
 
@@ -108,7 +108,10 @@ public final class NodeRpc {
       List<String> missing = new ArrayList<>();
       asked.forEach(
           (node, answer) -> {
-            Duration wait = timeout.equals(BRIEFLY) && late.contains(node) ? BARELY : timeout;
+            Duration wait =
+                timeout.equals(SHORT_TIMEOUT) && late.contains(node)
+                    ? UNRESPONSIVE_NODE_TIMEOUT
+                    : timeout;
             long endNanos = startNanos + wait.toNanos();
             try {
               answers.put(node, answer.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS));

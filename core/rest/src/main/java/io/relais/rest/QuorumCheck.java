@@ -11,7 +11,7 @@ public final class QuorumCheck {
   /// An election usually takes less.
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long LOOK_MILLIS = 20;
+  private static final long POLL_INTERVAL_MILLIS = 20;
 
   private QuorumCheck() {}
 
@@ -24,7 +24,7 @@ public final class QuorumCheck {
             "Nothing was changed, because the node '%s' cannot reach %s"
                 .formatted(store.node(), Objects.requireNonNull(store.cluster()).missing()));
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MILLIS);
     }
   }
 }

@@ -238,11 +238,11 @@ public final class RetainedMessages {
     try (Cursor cursor = batch.cursor(from, wanted.behind())) {
       while (cursor.isValid()) {
         byte[] key = cursor.key();
-        byte[] goOn = wanted.match(key);
-        if (goOn == RetainedFilter.END) {
+        byte[] seekKey = wanted.match(key);
+        if (seekKey == RetainedFilter.END) {
           return new Page(found, null);
         }
-        if (goOn == null) {
+        if (seekKey == null) {
           if (found.size() >= limit || bytes >= PAGE_BYTES_MAX) {
             return new Page(found, found.getLast().message.topic());
           }
@@ -253,7 +253,7 @@ public final class RetainedMessages {
           }
           cursor.next();
         } else {
-          cursor.seek(goOn);
+          cursor.seek(seekKey);
         }
         if (++steps >= STEPS_MAX) {
           return new Page(found, topic(key));

@@ -39,14 +39,14 @@ final class MemoryReturn {
     try {
       while (true) {
         TimeUnit.SECONDS.sleep(PERIOD_SECONDS);
-        look();
+        poll();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void look() {
+  private void poll() {
     long packets =
         measurements.count(Counter.PACKETS_RECEIVED) + measurements.count(Counter.PACKETS_SENT);
     boolean quiet = packets - packetsBefore < QUIET_PACKETS_MAX;

@@ -54,12 +54,12 @@ final class Children {
     return ending;
   }
 
-  /// Asks a process to end, and ends it by force where it has not after `patience`; false in that
+  /// Asks a process to end, and ends it by force where it has not after `timeout`; false in that
   /// case.
-  boolean end(Process process, Duration patience) throws InterruptedException {
+  boolean end(Process process, Duration timeout) throws InterruptedException {
     List<ProcessHandle> below = process.descendants().toList();
     process.destroy();
-    boolean itself = process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+    boolean itself = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
     below.forEach(ProcessHandle::destroyForcibly);
     if (!itself) {
       process.destroyForcibly();

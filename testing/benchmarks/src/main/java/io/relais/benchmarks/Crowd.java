@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Crowd implements AutoCloseable {
   private static final int AT_ONCE = 64;
   private static final int ADDRESSES = 8; // 28,000 ports each
-  private static final int PATIENCE_MILLIS = 30_000;
+  private static final int TIMEOUT_MILLIS = 30_000;
 
   private final List<RunningBroker> nodes;
   private final List<Socket> connected = new ArrayList<>();
@@ -116,10 +116,10 @@ final class Crowd implements AutoCloseable {
 
   static Socket open(RunningBroker broker, int number) throws IOException {
     var socket = new Socket();
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
     socket.bind(new InetSocketAddress("127.0.0." + (1 + number % ADDRESSES), 0));
-    socket.connect(new InetSocketAddress(broker.host(), broker.port()), PATIENCE_MILLIS);
+    socket.connect(new InetSocketAddress(broker.host(), broker.port()), TIMEOUT_MILLIS);
     return socket;
   }
 

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// it is given a session. Counts what it fetches, and sees when something is drawn.
 ///
 /// Owner: the main thread, which Playwright wants to be one: events come only while it waits here.
-/// Limits: a page has [#PATIENCE] to come to rest.
+/// Limits: a page has [#TIMEOUT] to come to rest.
 final class Tab implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REST = Duration.ofMillis(500);
 
   private static final String WATCH =
@@ -103,7 +103,7 @@ final class Tab implements AutoCloseable {
                 .setBaseURL(base)
                 .setLocale("en-GB")
                 .setViewportSize(1_440, 900));
-    context.setDefaultTimeout((double) PATIENCE.toMillis());
+    context.setDefaultTimeout((double) TIMEOUT.toMillis());
     context.addInitScript(WATCH);
     if (session != null) {
       context.addInitScript(
@@ -207,10 +207,10 @@ final class Tab implements AutoCloseable {
     while (!underWay.isEmpty()
         || System.nanoTime() - quietSince < REST.toNanos()
         || page.locator(".loading").count() > 0) {
-      if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+      if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
         throw new IOException(
             "%s did not come to rest in %d s; under way: %s"
-                .formatted(page.url(), PATIENCE.toSeconds(), underWay.values()));
+                .formatted(page.url(), TIMEOUT.toSeconds(), underWay.values()));
       }
       page.waitForTimeout(20);
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class RelaisExtensionTest {
-  private static final Duration BRIEFLY = Duration.ofMillis(200);
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(200);
 
   private static Clients clientsOf(URI uri) {
     return new Clients(
@@ -48,17 +48,17 @@ class RelaisExtensionTest {
 
         assertThat(relais.awaitMessage("a/+").text()).isEqualTo("first");
         assertThat(relais.awaitMessage("a/+").text()).isEqualTo("second");
-        relais.expectNoMessage("a/+", BRIEFLY);
-        assertThatThrownBy(() -> relais.awaitMessage("a/+", BRIEFLY))
+        relais.expectNoMessage("a/+", SHORT_TIMEOUT);
+        assertThatThrownBy(() -> relais.awaitMessage("a/+", SHORT_TIMEOUT))
             .hasMessageStartingWith("No further message");
-        assertThatThrownBy(() -> relais.expectNoMessage("b", BRIEFLY))
+        assertThatThrownBy(() -> relais.expectNoMessage("b", SHORT_TIMEOUT))
             .hasMessageContaining("there is Message[b");
       }
     }
 
     @Test
     void a_failure_says_why_nothing_came() {
-      assertThatThrownBy(() -> relais.awaitMessage("home/#", BRIEFLY))
+      assertThatThrownBy(() -> relais.awaitMessage("home/#", SHORT_TIMEOUT))
           .isInstanceOf(AssertionError.class)
           .hasMessage("No message to 'home/#' came within 200ms.\n  No client is connected.");
       try (Clients clients = clientsOf(relais.uri())) {
@@ -72,7 +72,7 @@ class RelaisExtensionTest {
             .subscribe("lamp/sett", 0);
         clients.open(MQTT_5).sendConnect("$bridge/x", how -> how).expect(Packet.Connack.class);
 
-        assertThatThrownBy(() -> relais.awaitMessage("home/#", BRIEFLY))
+        assertThatThrownBy(() -> relais.awaitMessage("home/#", SHORT_TIMEOUT))
             .hasMessageContainingAll(
                 "A message of 'lock' to 'home/door' was refused: rule 1 of 2 decides: {\"effect\":\"deny\"",
                 "'lamp' has published to 'Home/lamp', which does not match.",
@@ -168,7 +168,7 @@ class RelaisExtensionTest {
       try (Clients first = clientsOf(relais.uri());
           Clients last = clientsOf(relais.uris().getLast())) {
         MqttSocket client =
-            first.connected(MQTT_5).patience(Duration.ofMinutes(1)).publishRetained("kept", "x", 1);
+            first.connected(MQTT_5).timeout(Duration.ofMinutes(1)).publishRetained("kept", "x", 1);
         assertThat(relais.awaitMessage("kept").text()).isEqualTo("x");
 
         relais.kill(0);
@@ -180,7 +180,7 @@ class RelaisExtensionTest {
                 () ->
                     assertThat(text(last.connected(MQTT_5).subscribe("kept", 1).receive()))
                         .isEqualTo("x"));
-        relais.expectNoMessage("kept", BRIEFLY);
+        relais.expectNoMessage("kept", SHORT_TIMEOUT);
         relais.startKilled();
         await()
             .atMost(Duration.ofMinutes(1))

@@ -20,7 +20,7 @@ final class Lab {
   /// Of the lab in the history.
   static final String NAME = "lab";
 
-  private static final Duration LOOKS_EACH = Duration.ofMillis(100);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
   private static final Duration BETWEEN_HINTS = Duration.ofSeconds(10);
   private static final Duration EFFECT_MAX = Duration.ofSeconds(30);
   private static final int HINTS_MAX = 9;
@@ -123,9 +123,9 @@ final class Lab {
       long before = history.ask(Checker::backlog);
       shrinks =
           await(
-              options.patience(),
+              options.timeout(),
               () -> isOver.getAsBoolean() || history.ask(Checker::backlog) < before);
-      Thread.sleep(LOOKS_EACH);
+      Thread.sleep(CHECK_INTERVAL);
     }
     clients.goLight(false);
   }
@@ -171,7 +171,7 @@ final class Lab {
       } catch (IOException e) {
         why = " (" + e + ")";
       }
-      Thread.sleep(LOOKS_EACH);
+      Thread.sleep(CHECK_INTERVAL);
     } while (System.nanoTime() < end);
     if (isFirst) {
       throw new IOException(
@@ -205,7 +205,7 @@ final class Lab {
       if (System.nanoTime() > end) {
         return false;
       }
-      Thread.sleep(LOOKS_EACH);
+      Thread.sleep(CHECK_INTERVAL);
     }
     return true;
   }

@@ -115,7 +115,7 @@ final class Options {
       paramLabel = "SECONDS",
       description =
           "After a recovery, the rest is lost when none of it arrives for this long (default: ${DEFAULT-VALUE}).")
-  int patienceSeconds = 60;
+  int timeoutSeconds = 60;
 
   @Option(
       names = "--output",
@@ -162,7 +162,7 @@ final class Options {
     require(rate >= 4 && rate <= 20_000, "--rate must be 4 to 20000");
     require(minutes == null || minutes > 0, "--minutes must be 1 or more");
     require(rounds == null || rounds > 0, "--rounds must be 1 or more");
-    require(patienceSeconds > 0, "--patience must be 1 or more");
+    require(timeoutSeconds > 0, "--patience must be 1 or more");
     require(password == null || username != null, "--password needs --username");
     require(replay == null || faults.isEmpty(), "Use either --replay or --faults");
     require(
@@ -221,8 +221,8 @@ final class Options {
     return limits;
   }
 
-  Duration patience() {
-    return Duration.ofSeconds(patienceSeconds);
+  Duration timeout() {
+    return Duration.ofSeconds(timeoutSeconds);
   }
 
   List<String> previousProgram() {

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 ///
 /// Owner: its thread. Any thread may call [#isSubscribed].
 final class Subscriber {
-  private static final long LOOKS_EACH_NANOS = 100_000_000;
+  private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
   private final Client client;
   private final List<String> filters;
@@ -42,7 +42,7 @@ final class Subscriber {
       }
       long leaving = Client.leavingNanos();
       while (System.nanoTime() < leaving && !staysAway.getAsBoolean()) {
-        Packet packet = connection.receive(System.nanoTime() + LOOKS_EACH_NANOS);
+        Packet packet = connection.receive(System.nanoTime() + CHECK_INTERVAL_NANOS);
         if (packet != null) {
           onPacket(connection, packet);
         }

@@ -70,12 +70,12 @@ public final class WarmProgram implements AutoCloseable {
     return environment.equals(variables);
   }
 
-  public Ended run(List<String> arguments, Duration patience) throws IOException {
+  public Ended run(List<String> arguments, Duration timeout) throws IOException {
     process.outputWriter(UTF_8).append(String.join(BETWEEN_WORDS, arguments) + "\n").flush();
     CompletableFuture<Void> limit =
         CompletableFuture.runAsync(
             process.toHandle()::destroy,
-            CompletableFuture.delayedExecutor(patience.toSeconds(), TimeUnit.SECONDS));
+            CompletableFuture.delayedExecutor(timeout.toSeconds(), TimeUnit.SECONDS));
     try {
       var output = new StringJoiner("\n");
       BufferedReader lines = process.inputReader(UTF_8);

@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// If a method fails, the error shows the conversation so far.
 ///
 /// Owner: the thread of a test. A virtual thread reads from the socket. Limits: methods wait for up
-/// to 5 seconds, unless [#patience] changes that. The socket stops reading when 200,000 packets are
+/// to 5 seconds, unless [#timeout] changes that. The socket stops reading when 200,000 packets are
 /// waiting.
 public final class MqttSocket implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int UNREAD_MAX = 200_000;
   private static final int TRACE_MAX = 60;
   private static final AtomicInteger FENCES = new AtomicInteger();
@@ -62,7 +62,7 @@ public final class MqttSocket implements AutoCloseable {
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>(UNREAD_MAX);
   private final Deque<Packet> aside = new ArrayDeque<>();
   private final List<String> trace = new ArrayList<>();
-  private Duration patience = PATIENCE;
+  private Duration timeout = TIMEOUT;
   private @Nullable Closed closed;
   private boolean accepted;
   private long maximumPacketSize = Long.MAX_VALUE;
@@ -138,8 +138,8 @@ public final class MqttSocket implements AutoCloseable {
   }
 
   /// Sets how long methods wait.
-  public MqttSocket patience(Duration patience) {
-    this.patience = patience;
+  public MqttSocket timeout(Duration timeout) {
+    this.timeout = timeout;
     return this;
   }
 
@@ -234,18 +234,18 @@ public final class MqttSocket implements AutoCloseable {
 
   /// Returns the next packet.
   public Packet expectPacket() {
-    return next("a packet", patience);
+    return next("a packet", timeout);
   }
 
   /// Returns the next packet, or null if the server has closed the connection.
   public @Nullable Packet expectPacketOrClosed() {
     Packet waiting = aside.poll();
-    return waiting != null ? waiting : nextOrEnd("a packet or the end", patience);
+    return waiting != null ? waiting : nextOrEnd("a packet or the end", timeout);
   }
 
   /// Returns the next packet, which must have this type.
   public <P extends Packet> P expect(Class<P> type) {
-    return expect(type, patience);
+    return expect(type, timeout);
   }
 
   public <P extends Packet> P expect(Class<P> type, Duration within) {
@@ -262,7 +262,7 @@ public final class MqttSocket implements AutoCloseable {
 
   /// The next packet must be this acknowledgement with this packet ID and success.
   public void expectAck(PacketType type, int packetId) {
-    Packet packet = next(type + " id=" + packetId, patience);
+    Packet packet = next(type + " id=" + packetId, timeout);
     boolean fits =
         switch (packet) {
           case Packet.Puback(int id, ReasonCode reason, Properties _) ->
@@ -286,7 +286,7 @@ public final class MqttSocket implements AutoCloseable {
 
   /// The server must close the connection without sending anything.
   public void expectClosed() {
-    expectClosed(patience);
+    expectClosed(timeout);
   }
 
   public void expectClosed(Duration within) {
@@ -305,7 +305,7 @@ public final class MqttSocket implements AutoCloseable {
   ///
   /// @return the reason, or null if the server only closed the connection
   public @Nullable ReasonCode expectRefused(ReasonCode... reasons) {
-    return expectRefused(patience, reasons);
+    return expectRefused(timeout, reasons);
   }
 
   public @Nullable ReasonCode expectRefused(Duration within, ReasonCode... reasons) {
@@ -342,7 +342,7 @@ public final class MqttSocket implements AutoCloseable {
   public @Nullable Packet expectRefusedOr(ReasonCode... reasons) {
     Packet packet = aside.poll();
     if (packet == null) {
-      packet = nextOrEnd("an answer or the end", patience);
+      packet = nextOrEnd("an answer or the end", timeout);
     }
     if (packet instanceof Packet.Disconnect) {
       aside.addFirst(packet);
@@ -355,7 +355,7 @@ public final class MqttSocket implements AutoCloseable {
   /// The server must answer a ping and send nothing before.
   public void expectSilence() {
     sendPing();
-    Packet packet = next("PINGRESP", patience);
+    Packet packet = next("PINGRESP", timeout);
     if (!(packet instanceof Packet.Pingresp)) {
       throw failure("expected silence (only the answer to a ping)");
     }
@@ -550,7 +550,7 @@ public final class MqttSocket implements AutoCloseable {
     List<Packet> others = new ArrayList<>(aside);
     aside.clear();
     while (others.size() < UNREAD_MAX) {
-      Packet packet = next("a " + type.getSimpleName(), patience);
+      Packet packet = next("a " + type.getSimpleName(), timeout);
       if (type.isInstance(packet)) {
         aside.addAll(others);
         return type.cast(packet);

@@ -26,7 +26,7 @@ public final class PostgresProcess implements AutoCloseable {
   public static final String DATABASE = "postgres";
 
   private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Path directory;
   private final int port = ServerProcess.freePort();
@@ -79,7 +79,7 @@ public final class PostgresProcess implements AutoCloseable {
 
   private void run(List<String> command) throws IOException {
     try (var tool = ServerProcess.start(command.getFirst(), command, directory, _ -> false)) {
-      if (tool.awaitEnd(PATIENCE) != 0) {
+      if (tool.awaitEnd(TIMEOUT) != 0) {
         throw new IOException(command + " failed:\n" + tool.output());
       }
     }
@@ -124,7 +124,7 @@ public final class PostgresProcess implements AutoCloseable {
       awaitState(child.pid(), "Z"); // until then, it holds shared memory that prevents a start
     }
     process.kill();
-    process.awaitEnd(PATIENCE);
+    process.awaitEnd(TIMEOUT);
     process.close();
   }
 
@@ -133,7 +133,7 @@ public final class PostgresProcess implements AutoCloseable {
   }
 
   private static void awaitState(long pid, String state) throws IOException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!Files.readString(Path.of("/proc/" + pid + "/stat")).contains(") " + state + " ")) {
       if (System.nanoTime() - deadline > 0) {
         throw new IOException("The process " + pid + " did not reach the state " + state);
@@ -151,7 +151,7 @@ public final class PostgresProcess implements AutoCloseable {
   public void close() throws IOException {
     if (process.isAlive()) {
       signal("INT"); // SIGTERM would wait for all clients
-      process.awaitEnd(PATIENCE);
+      process.awaitEnd(TIMEOUT);
     }
     process.close();
   }

@@ -31,7 +31,7 @@ class MqttSocketTest {
     InputStream in = new PipedInputStream(server, 1 << 16);
     socket =
         new MqttSocket("A", new Link(in, sent, server, server), ProtocolVersion.MQTT_5)
-            .patience(Duration.ofSeconds(2));
+            .timeout(Duration.ofSeconds(2));
   }
 
   @AfterEach

@@ -65,7 +65,7 @@ final class StartCommand implements Callable<Integer> {
     HangUp.calls(
         () -> {
           node.reload();
-          Systemd.tellReloaded(node.reloadProblem());
+          Systemd.notifyReloaded(node.reloadProblem());
         });
 
     PrintWriter out = spec.commandLine().getOut();

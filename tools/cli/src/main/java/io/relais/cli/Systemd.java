@@ -31,7 +31,7 @@ final class Systemd {
   }
 
   /// Writes the file for which `ExecReload` of the unit waits. It is empty after a success.
-  static synchronized void tellReloaded(@Nullable String problem) {
+  static synchronized void notifyReloaded(@Nullable String problem) {
     String folder = System.getenv("RUNTIME_DIRECTORY");
     if (folder == null) {
       return;

@@ -165,7 +165,7 @@ final class Cloud {
           "An earlier run of Terraform has not finished. If it is still working, this one waits for it.");
     }
     try {
-      steps.look(
+      steps.runReadOnly(
           "terraform init",
           () ->
               terraform.run(
@@ -174,7 +174,7 @@ final class Cloud {
                   "-upgrade="
                       + (group.provider() == Group.Provider.SCALEWAY
                           && Scaleway.hasOldProvider(folder))));
-      steps.look(
+      steps.runReadOnly(
           "terraform plan",
           () ->
               terraform.run(
@@ -439,7 +439,7 @@ final class Cloud {
   }
 
   /// Waits until a new machine answers SSH and has finished its setup.
-  void awaitBoot(Installation one, Duration patience) throws IOException {
+  void awaitBoot(Installation one, Duration timeout) throws IOException {
     Path booted =
         files.folder().resolve("booted-" + PackageCache.hash(id(known(files).path(one.name()))));
     if (Files.exists(booted)) {
@@ -450,7 +450,7 @@ final class Cloud {
         "wait for the machine",
         () -> {
           // If the time runs out, the call says why the machine does not answer.
-          var _ = steps.await(patience, () -> answers(one.name()));
+          var _ = steps.await(timeout, () -> answers(one.name()));
           one.callLong(
               null, "await_boot", Objects.requireNonNullElse(one.instance.clusterAddress(), ""));
           Home.touch(booted);

@@ -33,20 +33,20 @@ final class Fleet {
   /// Under load, a node is always a few entries behind.
   private static final long LAG_MAX = 50;
 
-  private static final long PROCESS_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PROCESS_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int BACKUPS_MAX = 3;
 
   final List<Installation> all;
   private final Steps steps;
   private final Secrets secrets;
-  private final Duration patience;
+  private final Duration timeout;
 
-  /// @param patience how long a node may take to start and catch up
-  Fleet(List<Installation> all, Steps steps, Secrets secrets, Duration patience) {
+  /// @param timeout how long a node may take to start and catch up
+  Fleet(List<Installation> all, Steps steps, Secrets secrets, Duration timeout) {
     this.all = all;
     this.steps = steps;
     this.secrets = secrets;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /// The first of these nodes that works; null: none does.
@@ -124,9 +124,9 @@ final class Fleet {
     long[] looked = {steps.surroundings.nanos()};
     boolean isThere =
         steps.await(
-            patience,
+            timeout,
             () -> {
-              if (steps.surroundings.nanos() - looked[0] > PROCESS_LOOK_NANOS) {
+              if (steps.surroundings.nanos() - looked[0] > PROCESS_POLL_INTERVAL_NANOS) {
                 for (Installation one : watched) {
                   if (one.ask("process").endsWith("failed")) {
                     throw one.failure("does not start");
@@ -142,7 +142,7 @@ final class Fleet {
       throw still.failure(
           "is not ready after %d s (--timeout)%s"
               .formatted(
-                  patience.toSeconds(),
+                  timeout.toSeconds(),
                   all.size() == 1
                       ? ""
                       : ". Check that the instances reach each other on the ports %d and %d"

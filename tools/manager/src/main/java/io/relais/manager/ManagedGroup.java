@@ -29,9 +29,9 @@ public final class ManagedGroup implements AutoCloseable {
   private static final Duration ENDLESS = Duration.ofDays(365);
 
   /// @param version of this program
-  /// @param patience how long a node may take to start and catch up
+  /// @param timeout how long a node may take to start and catch up
   /// @param isDry whether steps are only shown
-  public record Options(String version, Duration patience, boolean isDry) {}
+  public record Options(String version, Duration timeout, boolean isDry) {}
 
   private final GroupFiles files;
   private final Options options;
@@ -188,7 +188,7 @@ public final class ManagedGroup implements AutoCloseable {
     List<String> notes = new ArrayList<>(new Exposure(group(), cloud.planned().firewall()).lines());
     if (left.size() < group().instances().size()) {
       var check = new Preflight(files, group(), packages(), options.version);
-      steps.look(
+      steps.runReadOnly(
           "check the package and the settings",
           () -> notes.addAll(check.run(packageId, cloud.planned())));
     }
@@ -203,7 +203,7 @@ public final class ManagedGroup implements AutoCloseable {
       return Optional.empty();
     }
     disconnect(); // a new machine can have the address of the old one
-    steps.each(chosen(List.of()), one -> cloud.awaitBoot(one, options.patience));
+    steps.each(chosen(List.of()), one -> cloud.awaitBoot(one, options.timeout));
     return Optional.of(new Ready(surveyed(), packageId));
   }
 
@@ -660,7 +660,7 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   private Fleet fleet(List<Installation> some) {
-    return new Fleet(some, steps, secrets, options.patience);
+    return new Fleet(some, steps, secrets, options.timeout);
   }
 
   private void disconnect() throws IOException {

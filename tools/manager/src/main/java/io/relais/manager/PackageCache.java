@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread, and any process: a file appears only when it is whole.
 final class PackageCache {
-  private static final Duration PATIENCE = Duration.ofMinutes(20);
+  private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
   private final Path folder;
   private final Group group;
@@ -84,7 +84,7 @@ final class PackageCache {
     boolean isImage = group.software() == Group.Software.DOCKER && !isArchive(file);
     String usual = isImage ? "manifest.json" : "relais/VERSION";
     Programs.Result found =
-        Programs.run(PATIENCE, "tar", isImage ? "-xOf" : "-xzOf", file.toString(), usual);
+        Programs.run(TIMEOUT, "tar", isImage ? "-xOf" : "-xzOf", file.toString(), usual);
     String text = (found.code() == 0 ? found.out() : searchVersion(file, isImage)).strip();
     return isImage
         ? text.replaceFirst("(?s).*\"RepoTags\"\\s*:\\s*\\[\\s*\"[^\"]*:([^\"]*)\".*", "$1")
@@ -94,7 +94,7 @@ final class PackageCache {
   /// For a package that somebody has packed again. This reads it twice, which takes seconds.
   private static String searchVersion(Path file, boolean isImage) throws IOException {
     Programs.Result listed =
-        Programs.run(PATIENCE, "tar", isImage ? "-tf" : "-tzf", file.toString());
+        Programs.run(TIMEOUT, "tar", isImage ? "-tf" : "-tzf", file.toString());
     Optional<String> member =
         listed
             .out()
@@ -106,7 +106,7 @@ final class PackageCache {
           "%s is damaged, or is not what this group needs: the file that `relais package %s` makes"
               .formatted(file, isImage ? "--image" : "--archive"));
     }
-    return Programs.run(PATIENCE, "tar", "-xOf", file.toString(), member.get()).orFail();
+    return Programs.run(TIMEOUT, "tar", "-xOf", file.toString(), member.get()).orFail();
   }
 
   private String keep(Path file, String version, String hash) throws IOException {
@@ -152,13 +152,13 @@ final class PackageCache {
     // Building an image needs dpkg. Without it, the host makes one from the archive.
     boolean isImage =
         group.software() == Group.Software.DOCKER
-            && Programs.run(PATIENCE, "sh", "-c", "dpkg-query --show libc6").code() == 0;
+            && Programs.run(TIMEOUT, "sh", "-c", "dpkg-query --show libc6").code() == 0;
     List<String> command =
         new ArrayList<>(List.of(source + "/relais", "package", isImage ? "--image" : "--archive"));
     if (processor != null) {
       command.add("--cpu=" + processor);
     }
-    Programs.Result result = Programs.run(PATIENCE, command.toArray(String[]::new));
+    Programs.Result result = Programs.run(TIMEOUT, command.toArray(String[]::new));
     try {
       return Path.of(result.orFail().strip());
     } catch (IOException e) {
@@ -199,7 +199,7 @@ final class PackageCache {
   private static Path packed(Path program, Path work) throws IOException {
     Path archive = work.resolve("archive");
     Programs.run(
-            PATIENCE,
+            TIMEOUT,
             "tar",
             "-czf",
             archive.toString(),

@@ -33,7 +33,7 @@ final class Probes {
   /// Filters like `#` do not match it.
   private static final String TOPIC = "$manager/test";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int ANSWER_MILLIS = 10_000;
   private static final int TRAVEL_MILLIS = 100;
   private static final int CONNACK = 0x20;
@@ -69,7 +69,7 @@ final class Probes {
       // Again and again, because nothing tells when the listeners are there.
       boolean arrived =
           steps.await(
-              PATIENCE,
+              TIMEOUT,
               () -> {
                 for (Installation from : all) {
                   try {

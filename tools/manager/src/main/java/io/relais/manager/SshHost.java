@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its lock while it connects. Any thread.
 final class SshHost implements Host {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int FAILURE_OF_SSH = 255;
   private static final String CONNECTED = "relais-connected";
 
@@ -69,7 +69,7 @@ final class SshHost implements Host {
         Stream.of(List.of("ssh", "-G"), options, List.of("--", destination))
             .flatMap(List::stream)
             .toArray(String[]::new);
-    return Programs.run(PATIENCE, command)
+    return Programs.run(TIMEOUT, command)
         .orFail()
         .lines()
         .map(line -> line.split(" ", 2))
@@ -146,7 +146,7 @@ final class SshHost implements Host {
         CompletableFuture.supplyAsync(
             () -> started.inputReader().lines().anyMatch(line -> line.endsWith(CONNECTED)),
             Thread.ofPlatform().daemon()::start);
-    if (!connected.completeOnTimeout(false, PATIENCE.toSeconds(), TimeUnit.SECONDS).join()) {
+    if (!connected.completeOnTimeout(false, TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
       started.toHandle().destroy();
       throw new IOException(
           explain(new String(Files.readAllBytes(errors), StandardCharsets.UTF_8)));
@@ -216,7 +216,7 @@ final class SshHost implements Host {
   }
 
   private Root findRoot() throws IOException {
-    var isRoot = new Script("[ \"$(id -u)\" = 0 ]", null, PATIENCE);
+    var isRoot = new Script("[ \"$(id -u)\" = 0 ]", null, TIMEOUT);
     String refusal = "";
     for (Root way : List.of(new Root("", ""), new Root("env LC_ALL=C sudo -k -n ", ""))) {
       Programs.Result tried = runAs(way, isRoot, _ -> {});
@@ -239,7 +239,7 @@ final class SshHost implements Host {
           Programs.run(
               ssh(List.of("-T", "-S", connect()), way.command + "sh -c true"),
               new ByteArrayInputStream(way.input.getBytes(StandardCharsets.UTF_8)),
-              PATIENCE,
+              TIMEOUT,
               _ -> {});
       if (tried.code() == 0) {
         return way;
@@ -263,7 +263,7 @@ final class SshHost implements Host {
         near = free.getLocalPort();
       }
       Programs.run(
-              PATIENCE,
+              TIMEOUT,
               "ssh",
               "-F",
               "/dev/null",

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 ///
 /// Owner: any thread.
 final class Steps {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final long LOG_BYTES_MAX = 4 << 20;
 
   interface Action {
@@ -73,7 +73,7 @@ final class Steps {
   }
 
   /// A step that changes nothing, and so runs in a dry run too.
-  void look(String title, Action action) throws IOException {
+  void runReadOnly(String title, Action action) throws IOException {
     step(title, action);
     if (isDry) {
       action.run();
@@ -133,7 +133,7 @@ final class Steps {
       if (surroundings.nanos() - end > 0) {
         return false;
       }
-      pause(LOOK_AGAIN);
+      pause(POLL_INTERVAL);
     }
     return true;
   }

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Owner: the thread of the command.
 final class TerraformProgram {
-  private static final Duration PATIENCE = Duration.ofMinutes(45);
+  private static final Duration TIMEOUT = Duration.ofMinutes(45);
   private static final Duration READ_AGAIN = Duration.ofMillis(200);
   private static final int QUOTED_LINES = 12;
 
@@ -104,11 +104,11 @@ final class TerraformProgram {
   private static void follow(Process process, Path output, Consumer<String> lines)
       throws IOException {
     var line = new ByteArrayOutputStream();
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     try (InputStream in = Files.newInputStream(output)) {
       for (boolean hasEnded = false; !hasEnded; ) {
         if (System.nanoTime() - end > 0) {
-          throw new IOException("it did not finish within " + PATIENCE.toMinutes() + " minutes");
+          throw new IOException("it did not finish within " + TIMEOUT.toMinutes() + " minutes");
         }
         hasEnded = process.waitFor(READ_AGAIN);
         for (byte next : in.readAllBytes()) {

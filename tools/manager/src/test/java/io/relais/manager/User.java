@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 ///
 /// Owner: the thread of the test. Any thread may call the [Dialog].
 final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   interface Command {
     void run(ManagedGroup group) throws IOException;
@@ -143,7 +143,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
 
   ManagedGroup manager(boolean isDry) {
     return new ManagedGroup(
-        files, this, new ManagedGroup.Options("1.0", PATIENCE, isDry), surroundings);
+        files, this, new ManagedGroup.Options("1.0", TIMEOUT, isDry), surroundings);
   }
 
   List<GroupStatus.Entry> status() throws IOException {

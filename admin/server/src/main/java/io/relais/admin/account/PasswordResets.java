@@ -43,7 +43,7 @@ public final class PasswordResets implements AutoCloseable {
   private static final String ENDING = ".password-reset";
   private static final int NAMES_SHOWN_MAX = 20;
   private static final String OF_THE_NODE = "format";
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Path data;
   private final Store store;
@@ -55,7 +55,7 @@ public final class PasswordResets implements AutoCloseable {
           "password-resets",
           () -> {
             apply();
-            return BETWEEN_LOOKS;
+            return POLL_INTERVAL;
           });
   private String logged = "";
 
@@ -104,7 +104,7 @@ public final class PasswordResets implements AutoCloseable {
   }
 
   public void start() {
-    worker.startAfter(BETWEEN_LOOKS);
+    worker.startAfter(POLL_INTERVAL);
   }
 
   /// Applies the requests that wait, the oldest first.

@@ -37,7 +37,7 @@ public final class ClusterAudience {
   /// Asks only nodes with subscribers. This node adds the stored sessions that they do not cover.
   Audience of(String topic) {
     NodeAnswers<Audience> others =
-        connected.askEach(broker.subscriptions().otherNodes(topic), topic, NodeRpc.BRIEFLY);
+        connected.askEach(broker.subscriptions().otherNodes(topic), topic, NodeRpc.SHORT_TIMEOUT);
     Audience own =
         Audience.onThisNode(
             broker,
@@ -56,7 +56,7 @@ public final class ClusterAudience {
 
   List<Explanation.Step> nearMisses(Typed typed) {
     return nearMisses
-        .askOthers(typed, NodeRpc.BRIEFLY)
+        .askOthers(typed, NodeRpc.SHORT_TIMEOUT)
         .with(broker.store().node(), nearMissesHere(typed))
         .answers()
         .stream()

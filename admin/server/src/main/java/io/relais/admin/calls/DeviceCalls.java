@@ -92,7 +92,7 @@ public final class DeviceCalls {
     int most = only == Only.DUPLICATE ? Call.LIMIT_MAX : limit;
     var search = new Search(text, only, call.cursor(), most + 1);
     NodeAnswers<Ids> named =
-        ids.askOthers(search, NodeRpc.BRIEFLY).with(questions.self(), ownIds(search));
+        ids.askOthers(search, NodeRpc.SHORT_TIMEOUT).with(questions.self(), ownIds(search));
     List<String> all =
         named.answers().stream().flatMap(some -> some.ids.stream()).distinct().sorted().toList();
     List<String> first = all.subList(0, Math.min(most, all.size()));
@@ -143,7 +143,7 @@ public final class DeviceCalls {
   private void forget(Call call) {
     String id = call.path("clientId");
     var unused = forgetOwn(id);
-    List<String> missing = forgetting.askOthers(id, NodeRpc.PATIENTLY).missing();
+    List<String> missing = forgetting.askOthers(id, NodeRpc.LONG_TIMEOUT).missing();
     audit.note(call, Map.of("clientId", id), null);
     if (missing != null) {
       throw ApiException.unavailable(
@@ -197,7 +197,7 @@ public final class DeviceCalls {
   // ---- the parts of all nodes
 
   private NodeAnswers<Known> askAll(Wanted wanted) {
-    return facts.askOthers(wanted, NodeRpc.BRIEFLY).with(questions.self(), ownFacts(wanted));
+    return facts.askOthers(wanted, NodeRpc.SHORT_TIMEOUT).with(questions.self(), ownFacts(wanted));
   }
 
   /// Sorted by ID. After a restart, only its stored session is left of a device.

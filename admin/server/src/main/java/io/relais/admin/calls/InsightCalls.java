@@ -175,7 +175,7 @@ public final class InsightCalls {
   private void forgetSlow(Call call) {
     forgetSlowHere();
     var unused =
-        forgetSlow.askOthers(true, NodeRpc.PATIENTLY); // the list names nodes that are missing
+        forgetSlow.askOthers(true, NodeRpc.LONG_TIMEOUT); // the list names nodes that are missing
     audit.note(call, null, null);
   }
 

@@ -237,7 +237,7 @@ public final class MessageCalls {
 
     /// @return null if no message came for a while
     @Nullable Message next() throws InterruptedException {
-      Message next = waiting.poll(EventStream.LOOK_NANOS, TimeUnit.NANOSECONDS);
+      Message next = waiting.poll(EventStream.POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
       if (next != null) {
         bytes.addAndGet(-next.bytes());
       }
@@ -291,7 +291,7 @@ public final class MessageCalls {
         if (message != null) {
           events.send("message", told(message, null, qosMax, viewers));
         }
-        events.tellDropped(stream.dropped.get());
+        events.reportDropped(stream.dropped.get());
         if (stream.waiting.isEmpty()) {
           events.flush();
         }

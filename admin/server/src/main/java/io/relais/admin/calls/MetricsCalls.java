@@ -87,7 +87,7 @@ public final class MetricsCalls {
   private synchronized Overview ofCluster(Overview own) {
     if (sum == null
         || !sum.time().equals(own.time()) && own.uptimeSeconds() >= sum.uptimeSeconds()) {
-      sum = Sums.ofMetrics(own, latest.askOthers(true, NodeRpc.BRIEFLY));
+      sum = Sums.ofMetrics(own, latest.askOthers(true, NodeRpc.SHORT_TIMEOUT));
     }
     return sum;
   }

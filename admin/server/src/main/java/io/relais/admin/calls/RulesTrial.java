@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the virtual thread of a call. Limits: [#SUBSCRIPTIONS_MAX] subscriptions and as many
 /// clients, [#PUBLISHES_MAX] messages, [#CHANGES_MAX] changes of which messages may use half, and
-/// [#PATIENCE_NANOS]. It asks a loop for [#CLIENTS_AT_ONCE] clients at a time.
+/// [#TIMEOUT_NANOS]. It asks a loop for [#CLIENTS_AT_ONCE] clients at a time.
 final class RulesTrial {
   private static final int SUBSCRIPTIONS_MAX = 100_000;
   private static final int PUBLISHES_MAX = 10_000;
   private static final int CHANGES_MAX = 500;
   private static final int IDS_AT_ONCE = 10_000;
   private static final int CLIENTS_AT_ONCE = 500;
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// The address of disconnected clients. No rule applies to it.
   private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("", 0);
@@ -50,7 +50,7 @@ final class RulesTrial {
 
   private final Administration broker;
   private final boolean withOffline;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final Rules before;
   private final Rules after;
   private final long startNanos = System.nanoTime();
@@ -63,22 +63,22 @@ final class RulesTrial {
   RulesTrial(Administration broker, boolean withOffline, Rules before, Rules after) {
     this.withOffline = withOffline;
     // The node that asks must get the answer in time.
-    this.patienceNanos = withOffline ? PATIENCE_NANOS : NodeRpc.PATIENTLY.toNanos() / 2;
+    this.timeoutNanos = withOffline ? TIMEOUT_NANOS : NodeRpc.LONG_TIMEOUT.toNanos() / 2;
     this.broker = broker;
     this.before = before;
     this.after = after;
   }
 
   RulesTried run() {
-    lookAtPublishes();
-    lookAtSubscriptions();
+    checkPublishes();
+    checkSubscriptions();
     return new RulesTried(
         checkedSubscriptions, checkedPublishes, truncated, List.copyOf(changes), null);
   }
 
   /// Records that there is more than the limits allow.
   private boolean isFull(int changesMax) {
-    boolean full = changes.size() >= changesMax || System.nanoTime() - startNanos >= patienceNanos;
+    boolean full = changes.size() >= changesMax || System.nanoTime() - startNanos >= timeoutNanos;
     truncated |= full;
     return full;
   }
@@ -89,7 +89,7 @@ final class RulesTrial {
 
   // ---- recent messages
 
-  private void lookAtPublishes() {
+  private void checkPublishes() {
     List<MessageTrace> traces =
         BrokerAnswers.await(
             broker.history().traces(trace -> trace.client() != null, PUBLISHES_MAX + 1));
@@ -136,7 +136,7 @@ final class RulesTrial {
 
   // ---- subscriptions
 
-  private void lookAtSubscriptions() {
+  private void checkSubscriptions() {
     List<String> ids = List.of();
     int clients = 0;
     do {
@@ -144,7 +144,7 @@ final class RulesTrial {
       for (int from = 0; from < ids.size(); from += CLIENTS_AT_ONCE) {
         List<String> some = ids.subList(from, Math.min(ids.size(), from + CLIENTS_AT_ONCE));
         for (ClientSubscriptions one : BrokerAnswers.await(broker.subscriptions().of(some))) {
-          if (!lookAt(one)) {
+          if (!checkClient(one)) {
             return;
           }
         }
@@ -155,7 +155,7 @@ final class RulesTrial {
   }
 
   /// @return whether there is room for more
-  private boolean lookAt(ClientSubscriptions found) {
+  private boolean checkClient(ClientSubscriptions found) {
     Client known = found.client();
     if (known == null && (!withOffline || broker.clients().nodeOf(found.clientId()) != null)) {
       return true; // another node checks it

@@ -94,7 +94,7 @@ public final class TimelineCalls {
   private void send(Call call, RemoteWatches.Fetch fetch, WaitingEntries waiting)
       throws IOException, InterruptedException {
     // All nodes watch before the stream begins.
-    NodeAnswers<RemoteWatches.Batch> others = elsewhere.askOthers(fetch, NodeRpc.PATIENTLY);
+    NodeAnswers<RemoteWatches.Batch> others = elsewhere.askOthers(fetch, NodeRpc.LONG_TIMEOUT);
     long droppedElsewhere = 0;
     try (EventStream events = EventStream.begin(call, "watching")) {
       while (events.goesOn()) {
@@ -104,11 +104,11 @@ public final class TimelineCalls {
           }
           droppedElsewhere += batch.dropped();
         }
-        events.tellMissing(others.missing());
-        events.tellDropped(waiting.dropped() + droppedElsewhere);
+        events.reportMissingNodes(others.missing());
+        events.reportDropped(waiting.dropped() + droppedElsewhere);
         events.flush();
         sendOwn(events, fetch.payloadBytes(), waiting);
-        others = elsewhere.askOthers(fetch, NodeRpc.BRIEFLY);
+        others = elsewhere.askOthers(fetch, NodeRpc.SHORT_TIMEOUT);
       }
     }
   }

@@ -91,7 +91,7 @@ public final class Members implements MetricsSampler.Watcher {
   }
 
   @Override
-  public void look(Overview now) {
+  public void onSample(Overview now) {
     metrics = now;
     if (data != null) {
       disk = new Disk(data.toFile().getUsableSpace(), data.toFile().getTotalSpace());

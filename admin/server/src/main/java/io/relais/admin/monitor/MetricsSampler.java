@@ -34,7 +34,7 @@ public final class MetricsSampler implements AutoCloseable {
 
   /// Called after each measurement.
   public interface Watcher {
-    void look(Overview now);
+    void onSample(Overview now);
   }
 
   private final Administration broker;
@@ -75,7 +75,7 @@ public final class MetricsSampler implements AutoCloseable {
   /// Keeps a fixed rate, but makes up for one missed measurement at most.
   private Duration sample() {
     Overview now = beat();
-    watchers.forEach(watcher -> watcher.look(now));
+    watchers.forEach(watcher -> watcher.onSample(now));
     long nanos = clock.nanos();
     long pause = Math.max(0, dueNanos + PERIOD.toNanos() - nanos);
     dueNanos = nanos + pause;

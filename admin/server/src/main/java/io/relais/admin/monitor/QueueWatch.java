@@ -51,7 +51,7 @@ public final class QueueWatch implements MetricsSampler.Watcher {
   }
 
   @Override
-  public void look(Overview now) {
+  public void onSample(Overview now) {
     if (broker.store().sizes().queuedMessages() > 0) {
       var unused = read();
     }

@@ -42,7 +42,7 @@ public final class TopicWatch implements MetricsSampler.Watcher {
       looks.add(CounterSample.at(meter));
     }
 
-    synchronized void look() {
+    synchronized void onSample() {
       looks.addFirst(CounterSample.at(meter));
       while (looks.size() > RATE_SECONDS + 1) {
         looks.removeLast();
@@ -107,8 +107,8 @@ public final class TopicWatch implements MetricsSampler.Watcher {
   }
 
   @Override
-  public void look(Overview now) {
-    entries.values().forEach(Entry::look);
+  public void onSample(Overview now) {
+    entries.values().forEach(Entry::onSample);
   }
 
   public NavigableSet<String> filters() {

@@ -70,14 +70,14 @@ public final class ClusterTraces {
 
   public Trace start(Trace trace) throws IOException {
     traces.start(trace);
-    NodeAnswers<Boolean> others = start.askOthers(trace, NodeRpc.PATIENTLY);
+    NodeAnswers<Boolean> others = start.askOthers(trace, NodeRpc.LONG_TIMEOUT);
     return trace.on(others.byNode().isEmpty() ? trace.node() : null, others.missing());
   }
 
   public void stop(String name) {
     traces.stop(name);
     var unused =
-        stop.askOthers(name, NodeRpc.PATIENTLY); // a part that goes on is listed as running
+        stop.askOthers(name, NodeRpc.LONG_TIMEOUT); // a part that goes on is listed as running
   }
 
   /// All traces, by name.
@@ -85,7 +85,9 @@ public final class ClusterTraces {
   /// @param node only the parts of this node; null: all parts
   public Items<Trace> list(@Nullable String node) {
     NodeAnswers<Parts> current =
-        parts.askOthers(true, NodeRpc.BRIEFLY).with(questions.self(), new Parts(traces.own()));
+        parts
+            .askOthers(true, NodeRpc.SHORT_TIMEOUT)
+            .with(questions.self(), new Parts(traces.own()));
     List<Trace> all = new ArrayList<>();
     current.answers().forEach(one -> all.addAll(one.all));
     for (Trace part : traces.stored()) {

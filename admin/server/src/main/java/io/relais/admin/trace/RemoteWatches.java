@@ -87,7 +87,7 @@ public final class RemoteWatches implements MetricsSampler.Watcher {
   }
 
   @Override
-  public synchronized void look(Overview now) {
+  public synchronized void onSample(Overview now) {
     for (Iterator<Watched> each = all.values().iterator(); each.hasNext(); ) {
       Watched one = each.next();
       if (System.nanoTime() - one.fetchedNanos > UNUSED_NANOS) {

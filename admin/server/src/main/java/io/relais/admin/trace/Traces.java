@@ -60,7 +60,7 @@ public final class Traces implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Traces.class);
   static final String FINISHED = "finished";
   private static final String SUFFIX = ".jsonl";
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int BUFFER_BYTES = 64 * 1024;
 
   /// A running trace.
@@ -114,7 +114,7 @@ public final class Traces implements AutoCloseable {
         if (broker.store().isDiskFull()) {
           return "disk";
         }
-        TimelineEntry entry = waiting.next(Math.min(left, LOOK_NANOS));
+        TimelineEntry entry = waiting.next(Math.min(left, POLL_INTERVAL_NANOS));
         if (entry == null) {
           continue;
         }

@@ -8,15 +8,15 @@ import java.util.function.LongSupplier;
 
 /// Limits the memory of unfinished things on one event loop: handshakes, logins and incomplete
 /// packets. If there is no more room, the oldest holder must go. So clients that never finish
-/// cannot block others. But each holder has at least [#PATIENCE_NANOS], because otherwise nobody
+/// cannot block others. But each holder has at least [#TIMEOUT_NANOS], because otherwise nobody
 /// could finish in a rush. If all are newer than that, the new one must go. If a holder keeps
-/// sending, [#look] gives it more time.
+/// sending, [#checkProgress] gives it more time.
 ///
 /// Owner: the event loop. Any thread may call [#bytes()]. Limits: a [ByteBudget]. Each holder
 /// counts for at most half of it, so a very large one is still possible.
 public final class HeldMemory {
-  static final long PATIENCE_NANOS = 2_000_000_000;
-  private static final int LOOKS_MAX = 128; // in which all has to come
+  static final long TIMEOUT_NANOS = 2_000_000_000;
+  private static final int CHECKS_MAX = 128; // in which all has to come
 
   /// Uses memory.
   public interface Holder {
@@ -94,11 +94,11 @@ public final class HeldMemory {
   /// Called every second. Gives more time to holders that have received enough since the last time,
   /// so that slow connections can finish. Enough means a part of what they use. Otherwise a byte
   /// from time to time would be enough.
-  public void look() {
+  public void checkProgress() {
     List<Holder> moving = new ArrayList<>();
     holders.forEach(
         (who, held) -> {
-          if (who.received() - held.received > held.bytes / LOOKS_MAX) {
+          if (who.received() - held.received > held.bytes / CHECKS_MAX) {
             moving.add(who);
           }
         });
@@ -117,7 +117,7 @@ public final class HeldMemory {
       Map.Entry<Holder, Held> first = holders.firstEntry();
       if (first == null
           || first.getKey() == forWhom
-          || nanoTime.getAsLong() - first.getValue().sinceNanos < PATIENCE_NANOS) {
+          || nanoTime.getAsLong() - first.getValue().sinceNanos < TIMEOUT_NANOS) {
         return false;
       }
       crowdOut(first.getKey());

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: a virtual thread replaces `users`, any thread may read it.
 public final class PasswordFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PasswordFile.class);
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Path file;
   private volatile Map<String, String> users;
@@ -105,7 +105,7 @@ public final class PasswordFile implements AutoCloseable {
   private void run(Consumer<Set<String>> removed) {
     while (true) {
       try {
-        Thread.sleep(BETWEEN_LOOKS);
+        Thread.sleep(POLL_INTERVAL);
       } catch (InterruptedException e) { // closed
         return;
       }

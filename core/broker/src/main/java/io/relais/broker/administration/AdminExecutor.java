@@ -25,14 +25,14 @@ import java.util.function.Function;
 ///
 /// Owner: the broker. Any thread may submit requests.
 public final class AdminExecutor implements AutoCloseable {
-  private final SessionRegistry directory;
+  private final SessionRegistry sessionRegistry;
   private final List<LoopParts> loops;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("relais-desk").factory());
   private final Lane lane; // used only on this executor's thread
 
-  public AdminExecutor(Store store, SessionRegistry directory, List<LoopParts> loops) {
-    this.directory = directory;
+  public AdminExecutor(Store store, SessionRegistry sessionRegistry, List<LoopParts> loops) {
+    this.sessionRegistry = sessionRegistry;
     this.loops = loops;
     this.lane = store.lane(this::execute);
   }
@@ -57,7 +57,7 @@ public final class AdminExecutor implements AutoCloseable {
   }
 
   /// Queries the state. In a cluster, the result may not reflect commands that are still pending.
-  public <T> CompletableFuture<T> askState(Function<KeptState, T> question) {
+  public <T> CompletableFuture<T> queryState(Function<KeptState, T> question) {
     var answer = new CompletableFuture<T>();
     execute(
         () -> {
@@ -69,7 +69,7 @@ public final class AdminExecutor implements AutoCloseable {
 
   /// The stored sessions of these clients, by client id. Clients without one are left out.
   public CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
-    return askState(
+    return queryState(
         state -> {
           Map<String, KeptSession> found = new HashMap<>();
           for (String id : clientIds) {
@@ -83,11 +83,11 @@ public final class AdminExecutor implements AutoCloseable {
   }
 
   /// Queries the sessions of these clients, each on its loop. Disconnected clients are omitted.
-  public <T> CompletableFuture<Map<String, T>> askSessions(
+  public <T> CompletableFuture<Map<String, T>> querySessions(
       List<String> clientIds, Function<Session, T> question) {
     Map<Loop, List<Session>> byLoop = new HashMap<>();
     for (String id : clientIds) {
-      Session session = directory.get(id);
+      Session session = sessionRegistry.get(id);
       if (session != null) {
         byLoop.computeIfAbsent(session.loop(), absent -> new ArrayList<>()).add(session);
       }
@@ -119,7 +119,7 @@ public final class AdminExecutor implements AutoCloseable {
   }
 
   /// Runs a query on every loop and concatenates the results.
-  public <T> CompletableFuture<List<T>> askLoops(Function<LoopParts, List<T>> question) {
+  public <T> CompletableFuture<List<T>> queryLoops(Function<LoopParts, List<T>> question) {
     CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());
     for (LoopParts parts : loops) {
       all =

@@ -42,17 +42,17 @@ public final class ConnectionTrace {
   /// The client has another client ID or user name than before.
   public void onRenamed(Client known) {
     client = known;
-    lookForWatches();
+    refreshWatches();
   }
 
   /// The login is complete, so the user name in CONNECT no longer matters.
   public void onOpen() {
     claimedName = null;
-    lookForWatches();
+    refreshWatches();
   }
 
   /// Starts or stops recording all packets, depending on whether somebody watches this client.
-  public void lookForWatches() {
+  public void refreshWatches() {
     if (client == null || probe == null && watches.isEmpty()) {
       return;
     }

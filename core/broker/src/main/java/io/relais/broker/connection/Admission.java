@@ -92,7 +92,7 @@ public final class Admission {
     client = asking;
     if (connection.isOfBridge()) {
       connection.reader().pause(PauseReason.ANSWER);
-      life().goOn(ConnectHandler::onAdmitted);
+      life().continueConnect(ConnectHandler::onAdmitted);
       return;
     }
     loop.updateTime();
@@ -155,7 +155,7 @@ public final class Admission {
     }
     connection.reader().pause(PauseReason.ANSWER);
     policyAsked = true;
-    askPolicy(known, () -> life().goOn(ConnectHandler::onAdmitted));
+    askPolicy(known, () -> life().continueConnect(ConnectHandler::onAdmitted));
   }
 
   /// @param why for the log. The client only learns that its login was refused

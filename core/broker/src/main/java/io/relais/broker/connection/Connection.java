@@ -117,7 +117,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
             services.authentication(),
             services.rates(),
             services.store());
-    this.claim = new SessionClaim(loop, services.directory(), services.store(), services.remote());
+    this.claim =
+        new SessionClaim(loop, services.sessionRegistry(), services.store(), services.remote());
   }
 
   /// The time for CONNECT that is left after the handshake.

@@ -105,22 +105,24 @@ public final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// Continues with CONNECT, unless the connection has ended.
-  void goOn(Consumer<ConnectHandler> then) {
+  void continueConnect(Consumer<ConnectHandler> then) {
     assert loop.inEventLoop();
     if (opening != null) {
       then.accept(opening);
     }
   }
 
-  /// Like [#goOn], but callable from any thread.
+  /// Like [#continueConnect], but callable from any thread.
   void whileOpening(Consumer<ConnectHandler> then) {
-    loop.eventLoop().execute(() -> goOn(then));
+    loop.eventLoop().execute(() -> continueConnect(then));
   }
 
-  /// Like [#goOn], but after a delay. Closing the connection cancels the task and frees its memory.
-  void goOnAfter(long millis, Runnable then) {
+  /// Like [#continueConnect], but after a delay. Closing the connection cancels the task and frees
+  /// its memory.
+  void continueConnectAfter(long millis, Runnable then) {
     var timer =
-        loop.eventLoop().schedule(() -> goOn(unused -> then.run()), millis, TimeUnit.MILLISECONDS);
+        loop.eventLoop()
+            .schedule(() -> continueConnect(unused -> then.run()), millis, TimeUnit.MILLISECONDS);
     ChannelFutureListener cancel = unused -> timer.cancel(false);
     channel.closeFuture().addListener(cancel);
     timer.addListener(unused -> channel.closeFuture().removeListener(cancel));

@@ -132,7 +132,7 @@ final class Login {
   /// Retries after a random delay, so that clients that connected together do not retry together.
   private void retry(Runnable question) {
     long millis = ThreadLocalRandom.current().nextLong(RETRY_MILLIS_MAX / 10, RETRY_MILLIS_MAX);
-    connection.life().goOnAfter(millis, question);
+    connection.life().continueConnectAfter(millis, question);
   }
 
   private void step(Exchange with, byte @Nullable [] data) {

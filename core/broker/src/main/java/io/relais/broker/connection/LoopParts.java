@@ -48,7 +48,7 @@ public record LoopParts(
       Loop loop,
       NodeSettings node,
       Router router,
-      SessionRegistry directory,
+      SessionRegistry sessionRegistry,
       AtomicInteger connectionCount) {
     int loops = node.loops();
     TraceLimits limits = node.traces();
@@ -58,7 +58,8 @@ public record LoopParts(
             timeline,
             share(limits.messages(), loops),
             share(limits.messagesPerSecond(), loops * 1_000 / Loop.TICK_MILLIS));
-    var tracing = new PublishTracing(loop, traces, clientId -> directory.nodeOf(clientId) != null);
+    var tracing =
+        new PublishTracing(loop, traces, clientId -> sessionRegistry.nodeOf(clientId) != null);
     var connections = new LoopConnections(loop, connectionCount);
     return new LoopParts(
         loop,
@@ -102,7 +103,7 @@ public record LoopParts(
   }
 
   private void onSecond(long silentMillis) {
-    budgets.unfinished().look();
+    budgets.unfinished().checkProgress();
     devices.onSecond();
     if (silentMillis >= Connection.CONNECT_STORE_MILLIS) {
       connections.forEach(connection -> connection.onSilentStore(silentMillis));

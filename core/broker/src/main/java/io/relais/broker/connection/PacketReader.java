@@ -250,21 +250,21 @@ final class PacketReader {
     }
     loop.counters().increment(Counter.RATE_LIMITED_READS);
     pause(PauseReason.RATE);
-    lookAtRatesAfter(millis);
+    checkRateLimitsAfter(millis);
   }
 
-  private void lookAtRatesAfter(long millis) {
-    var unused = loop.eventLoop().schedule(this::lookAtRates, millis, TimeUnit.MILLISECONDS);
+  private void checkRateLimitsAfter(long millis) {
+    var unused = loop.eventLoop().schedule(this::checkRateLimits, millis, TimeUnit.MILLISECONDS);
   }
 
-  private void lookAtRates() {
+  private void checkRateLimits() {
     if (!isPausedFor(PauseReason.RATE)) {
       return; // the connection is over
     }
     loop.updateTime();
     long more = throttle == null ? 0 : throttle.moreMillis(loop.nowMillis());
     if (more > 0) {
-      lookAtRatesAfter(more);
+      checkRateLimitsAfter(more);
     } else {
       resume(PauseReason.RATE);
     }

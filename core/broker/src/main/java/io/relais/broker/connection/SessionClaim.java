@@ -36,7 +36,7 @@ final class SessionClaim {
     ENDED
   }
 
-  private final SessionRegistry directory;
+  private final SessionRegistry sessionRegistry;
   private final Store store;
   private final RemoteNodes remote;
   private final Loop loop;
@@ -46,8 +46,8 @@ final class SessionClaim {
   private Command.Parting parting = Command.Parting.LOST;
   private List<Runnable> waiting = List.of(); // for the end of the session
 
-  SessionClaim(Loop loop, SessionRegistry directory, Store store, RemoteNodes remote) {
-    this.directory = directory;
+  SessionClaim(Loop loop, SessionRegistry sessionRegistry, Store store, RemoteNodes remote) {
+    this.sessionRegistry = sessionRegistry;
     this.store = store;
     this.remote = remote;
     this.loop = loop;
@@ -70,7 +70,7 @@ final class SessionClaim {
   void take(Session wanted, Packet.Connect said, ConnectHandler opening) {
     session = wanted;
     stage = Stage.TAKING;
-    Session there = directory.put(wanted);
+    Session there = sessionRegistry.put(wanted);
     Runnable next =
         () -> remote.afterRelease(wanted.clientId(), loop, () -> claim(wanted, said, opening));
     if (there == null) {
@@ -228,7 +228,7 @@ final class SessionClaim {
   private void onEnded() {
     stage = Stage.ENDED;
     if (session != null) {
-      directory.remove(session);
+      sessionRegistry.remove(session);
     }
     waiting.forEach(Runnable::run);
     waiting = List.of();

@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
 /// One loop, which is chosen by the client ID, publishes all events of a client. So they stay in
 /// order even if the client reconnects on another loop.
 ///
-/// Owner: any loop. Limits: [#ON_THE_WAY_MAX] events that are not published yet. Further ones are
+/// Owner: any loop. Limits: [#IN_TRANSIT_MAX] events that are not published yet. Further ones are
 /// dropped and counted. The same happens if another loop cannot keep up.
 public final class ClientEvents {
-  static final int ON_THE_WAY_MAX = 100_000;
+  static final int IN_TRANSIT_MAX = 100_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientEvents.class);
 
@@ -58,7 +58,7 @@ public final class ClientEvents {
   private final List<Distributor> distributors;
   private final Drops drops;
   private final CalendarTime calendar;
-  private final AtomicInteger onTheWay = new AtomicInteger();
+  private final AtomicInteger inTransit = new AtomicInteger();
 
   public ClientEvents(
       boolean on, List<Distributor> distributors, Drops drops, CalendarTime calendar) {
@@ -168,8 +168,8 @@ public final class ClientEvents {
   }
 
   private void publish(Topic topic, Loop from, Client client, StringBuilder json) {
-    if (onTheWay.incrementAndGet() > ON_THE_WAY_MAX) {
-      onTheWay.decrementAndGet();
+    if (inTransit.incrementAndGet() > IN_TRANSIT_MAX) {
+      inTransit.decrementAndGet();
       lost(topic, from, client.clientId(), json.length());
       return;
     }
@@ -179,12 +179,12 @@ public final class ClientEvents {
     try {
       loop.eventLoop().execute(() -> publish(topic, loop, payload));
     } catch (RejectedExecutionException e) {
-      onTheWay.decrementAndGet(); // the loops are stopping one by one; no subscribers remain
+      inTransit.decrementAndGet(); // the loops are stopping one by one; no subscribers remain
     }
   }
 
   private void publish(Topic topic, Loop loop, byte[] payload) {
-    onTheWay.decrementAndGet();
+    inTransit.decrementAndGet();
     if (loop.isAhead()) {
       lost(topic, loop, null, payload.length);
       return;

@@ -39,7 +39,7 @@ public final class Barrier {
   /// The lease duration as measured by the granting node. It is longer to allow for clock drift.
   static final long PROMISE_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// The takeover timeout is longer, because the old connection first handles its pending input.
   /// This can be slow even on a responsive node.
@@ -100,7 +100,7 @@ public final class Barrier {
     }
 
     boolean isOverdue(long nowNanos) {
-      return nowNanos - stamp >= (kind == Frame.TAKE_OVER ? TAKE_OVER_NANOS : PATIENCE_NANOS);
+      return nowNanos - stamp >= (kind == Frame.TAKE_OVER ? TAKE_OVER_NANOS : TIMEOUT_NANOS);
     }
   }
 
@@ -201,14 +201,14 @@ public final class Barrier {
 
   /// Assumes that this node's previous process may have granted a lease just before the restart.
   private Other other(String name) {
-    return others.computeIfAbsent(name, absent -> new Other(name, PATIENCE_NANOS - PROMISE_NANOS));
+    return others.computeIfAbsent(name, absent -> new Other(name, TIMEOUT_NANOS - PROMISE_NANOS));
   }
 
   /// A healthy node renews its lease before expiry. A disconnected node may still hold a lease.
   private boolean waitsFor(Request request, Other other) {
     long silentNanos = now() - other.answeredNanos;
     return other.link != null
-        ? silentNanos < PATIENCE_NANOS
+        ? silentNanos < TIMEOUT_NANOS
         : request.kind == Frame.ANNOUNCE && silentNanos < PROMISE_NANOS;
   }
 
@@ -381,7 +381,7 @@ public final class Barrier {
       }
       case TAKE_OVER -> duties.release(frame.string(), () -> answer(other, link, stamp));
       case CATCH_UP -> {
-        if (link.flushing && now() - link.flushNanos > PATIENCE_NANOS) {
+        if (link.flushing && now() - link.flushNanos > TIMEOUT_NANOS) {
           answer(
               other, link, stamp); // the store of this node hangs, which must not slow the others
         } else {

@@ -28,7 +28,7 @@ public final class DirectForwarder {
   /// On a slow network, a larger message would not arrive in time.
   private static final int PAYLOAD_BYTES_MAX = 64 * 1024;
 
-  private static final long LOOKS_EACH_MILLIS = 50;
+  private static final long CHECK_INTERVAL_MILLIS = 50;
 
   /// Receives the outcome of each forwarded message, in message order.
   public interface Sender {
@@ -53,7 +53,7 @@ public final class DirectForwarder {
     boolean isOverdue() {
       boolean mayAnswer = missing.values().stream().anyMatch(RemoteSubscriber::confirms);
       return System.nanoTime() - sentNanos
-          > (mayAnswer ? Barrier.PATIENCE_NANOS : Barrier.PROMISE_NANOS);
+          > (mayAnswer ? Barrier.TIMEOUT_NANOS : Barrier.PROMISE_NANOS);
     }
 
     boolean isConfirmedBy(RemoteSubscriber[] nodes) {
@@ -73,7 +73,7 @@ public final class DirectForwarder {
   private long number = System.nanoTime(); // must not match responses to an earlier process
   private long bytes;
   private boolean hasFailed; // after a timeout, the node ignores all frames still in flight
-  private boolean looks;
+  private boolean isCheckScheduled;
 
   DirectForwarder(Loop loop) {
     this.loop = loop;
@@ -97,7 +97,7 @@ public final class DirectForwarder {
     for (RemoteSubscriber node : nodes) {
       ByteWriter frame = frames.get(node);
       if (frame == null) {
-        frame = Frame.CROSSING.begin().variable(loop.index()).u8(number).u8(unconfirmedBy(node));
+        frame = Frame.FORWARD.begin().variable(loop.index()).u8(number).u8(unconfirmedBy(node));
         frames.put(node, frame);
         turn.missing.put(node.name(), node);
       }
@@ -133,7 +133,7 @@ public final class DirectForwarder {
     frames.clear();
     turn.sentNanos = System.nanoTime();
     sent.add(turn);
-    lookLater();
+    scheduleTimeoutCheck();
   }
 
   void onConfirmed(RemoteSubscriber node, long confirmed) {
@@ -163,16 +163,18 @@ public final class DirectForwarder {
     hasFailed &= bytes > 0;
   }
 
-  private void lookLater() {
-    if (!looks && !sent.isEmpty()) {
-      looks = true;
-      var unused = loop.eventLoop().schedule(this::look, LOOKS_EACH_MILLIS, TimeUnit.MILLISECONDS);
+  private void scheduleTimeoutCheck() {
+    if (!isCheckScheduled && !sent.isEmpty()) {
+      isCheckScheduled = true;
+      var unused =
+          loop.eventLoop()
+              .schedule(this::checkTimeouts, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
-  private void look() {
-    looks = false;
-    lookLater();
+  private void checkTimeouts() {
+    isCheckScheduled = false;
+    scheduleTimeoutCheck();
     settle();
   }
 }

@@ -31,12 +31,12 @@ enum Frame {
   ANSWER,
   /// How much of their rate limits users and addresses have used on the sender.
   RATES,
-  /// The sender supports [#CROSSING] and [#CROSSED].
+  /// The sender supports [#FORWARD] and [#FORWARD_CONFIRMED].
   CONFIRMS,
   /// The QoS 1 messages of one turn of one loop, see [DirectForwarder].
-  CROSSING,
-  /// Confirms that the sender has passed the messages of a [#CROSSING] frame to its subscribers.
-  CROSSED;
+  FORWARD,
+  /// Confirms that the sender has passed the messages of a [#FORWARD] frame to its subscribers.
+  FORWARD_CONFIRMED;
 
   private static final Frame[] ALL = values();
 

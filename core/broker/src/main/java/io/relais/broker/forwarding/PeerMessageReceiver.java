@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 /// is full.
 final class PeerMessageReceiver {
   private final List<Distributor> distributors;
-  private final List<DirectForwarder> crossings; // by loop
+  private final List<DirectForwarder> forwarder; // by loop
   private final Barrier barrier;
   private final Bus bus;
   private final LoopBackpressure inflow = new LoopBackpressure();
 
   PeerMessageReceiver(
-      List<Distributor> distributors, List<DirectForwarder> crossings, Barrier barrier, Bus bus) {
+      List<Distributor> distributors, List<DirectForwarder> forwarder, Barrier barrier, Bus bus) {
     this.distributors = distributors;
-    this.crossings = crossings;
+    this.forwarder = forwarder;
     this.barrier = barrier;
     this.bus = bus;
   }
@@ -70,7 +70,7 @@ final class PeerMessageReceiver {
 
   /// Routes forwarded QoS 1 messages on the first loop, to keep them in order with
   /// [AppliedMessages].
-  void onCrossing(RemoteNode from, byte[] frame) {
+  void onForwarded(RemoteNode from, byte[] frame) {
     Distributor to = distributors.getFirst();
     long stamp = from.answeredStamp;
     inflow.execute(to.loop(), frame.length, () -> deliverAndConfirm(from, frame, stamp, to));
@@ -90,13 +90,13 @@ final class PeerMessageReceiver {
     }
     // Confirm after the turn, so that nothing sent after the acknowledgement overtakes these
     // messages.
-    byte[] crossed = Frame.CROSSED.begin().variable(loop).u8(turn).copy();
+    byte[] crossed = Frame.FORWARD_CONFIRMED.begin().variable(loop).u8(turn).copy();
     to.loop().eventLoop().execute(() -> bus.send(from.name, crossed, false));
   }
 
-  void onCrossed(RemoteNode from, int loop, long turn) {
+  void onForwardConfirmed(RemoteNode from, int loop, long turn) {
     Distributor to = distributors.get(loop % distributors.size());
-    to.loop().eventLoop().execute(() -> crossings.get(to.loop().index()).onConfirmed(from, turn));
+    to.loop().eventLoop().execute(() -> forwarder.get(to.loop().index()).onConfirmed(from, turn));
   }
 
   /// Makes the next message of a frame the loop's current one.

@@ -36,7 +36,7 @@ public final class RemoteNode implements RemoteSubscriber {
   }
 
   final String name;
-  final UnconfirmedMessages entrusted = new UnconfirmedMessages();
+  final UnconfirmedMessages unconfirmed = new UnconfirmedMessages();
   long awaited; // the last position of a Frame.AFTER; only the link uses it
   long answeredStamp = Long.MIN_VALUE / 2; // of the newest barrier response; link thread only
 
@@ -80,7 +80,7 @@ public final class RemoteNode implements RemoteSubscriber {
     confirms = does;
   }
 
-  /// Whether to deliver a [Frame#CROSSING] from the remote node. The messages of a skipped frame
+  /// Whether to deliver a [Frame#FORWARD] from the remote node. The messages of a skipped frame
   /// come through the log instead. Forwarded messages must not arrive after their copies from the
   /// log, or before the messages of an earlier skipped frame.
   ///

@@ -63,7 +63,7 @@ public final class RemoteNodes implements Bus.Receiver {
   private final Bus bus;
   private final SubscriptionTree tree;
   private final GroupObserver groupObserver;
-  private final List<DirectForwarder> crossings; // by loop
+  private final List<DirectForwarder> forwarder; // by loop
   private final List<Distributor> distributors;
   private final Map<String, RemoteNode> nodes =
       new ConcurrentHashMap<>(); // of the last link to each
@@ -89,17 +89,17 @@ public final class RemoteNodes implements Bus.Receiver {
     this.distributors = distributors;
     this.rates = rates;
     this.barrier = new Barrier(bus, local, System::nanoTime);
-    this.crossings =
+    this.forwarder =
         distributors.stream().map(distributor -> new DirectForwarder(distributor.loop())).toList();
     distributors.forEach(
-        distributor -> distributor.afterFlush(crossings(distributor.loop())::flush));
-    this.arrivals = new PeerMessageReceiver(distributors, crossings, barrier, bus);
+        distributor -> distributor.afterFlush(forwarder(distributor.loop())::flush));
+    this.arrivals = new PeerMessageReceiver(distributors, forwarder, barrier, bus);
     this.requests =
         distributors.stream().map(one -> new TurnRequests(one.loop(), barrier)).toList();
   }
 
-  public DirectForwarder crossings(Loop loop) {
-    return crossings.get(loop.index());
+  public DirectForwarder forwarder(Loop loop) {
+    return forwarder.get(loop.index());
   }
 
   public void start() {
@@ -117,13 +117,13 @@ public final class RemoteNodes implements Bus.Receiver {
   private void tick() {
     try {
       barrier.tick();
-      tellRates();
+      reportRates();
     } catch (RuntimeException e) { // must not end the ticks
       LOG.error("The other nodes were not checked because of an internal error", e);
     }
   }
 
-  private void tellRates() {
+  private void reportRates() {
     ByteWriter frame = Frame.RATES.begin();
     if (rates.writeUse(frame)) {
       byte[] bytes = frame.copy();
@@ -214,7 +214,7 @@ public final class RemoteNodes implements Bus.Receiver {
     known.remove(name);
     tree.unfollow(requireNonNull(subscribed.remove(name)));
     tree.removeMembers(node);
-    node.entrusted.close().forEach(this::chooseAgain);
+    node.unconfirmed.close().forEach(this::chooseAgain);
     try {
       var unused = timer.schedule(() -> forget(node), FILTERS_KEPT_SECONDS, TimeUnit.SECONDS);
     } catch (RejectedExecutionException e) {
@@ -257,10 +257,11 @@ public final class RemoteNodes implements Bus.Receiver {
         barrier.received(node, kind, new ByteReader(frame, 1));
       }
       case CONFIRMS -> node(node).setConfirms(true);
-      case CROSSING -> arrivals.onCrossing(node(node), frame);
-      case CROSSED -> arrivals.onCrossed(node(node), reader.variableInt(), reader.u8());
+      case FORWARD -> arrivals.onForwarded(node(node), frame);
+      case FORWARD_CONFIRMED ->
+          arrivals.onForwardConfirmed(node(node), reader.variableInt(), reader.u8());
       case RATES -> rates.readUse(reader, store.logTimeMillis());
-      case REACHED -> node(node).entrusted.onReached(reader.u8());
+      case REACHED -> node(node).unconfirmed.onReached(reader.u8());
       case AFTER -> arrivals.awaitLog(node(node), reader.u8());
       case MESSAGES -> arrivals.onMessages(frame);
       case null -> {} // within a format, a later version adds only frames that are safe to ignore
@@ -353,19 +354,19 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Tracks a message until the chosen node confirms it. Only remote nodes need tracking, because
   /// only they can fail while this node keeps running.
-  public void entrust(String node, UnconfirmedMessages.Entry one) {
+  public void trackUnconfirmed(String node, UnconfirmedMessages.Entry one) {
     if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
       return;
     }
     RemoteNode to = nodes.get(node);
-    if (to == null || !to.entrusted.add(one)) {
+    if (to == null || !to.unconfirmed.add(one)) {
       chooseAgain(one);
     }
   }
 
   /// Reports to the other nodes that this node has received all shared group messages assigned to
   /// it, up to `position`.
-  public void tellReached(long position) {
+  public void reportReached(long position) {
     for (String node : nodes.keySet()) {
       bus.send(node, Frame.REACHED.begin().u8(position).copy(), false);
     }

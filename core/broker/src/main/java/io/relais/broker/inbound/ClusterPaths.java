@@ -36,25 +36,25 @@ public final class ClusterPaths implements PublishPaths {
   private static final int FOLLOWERS_MAX = 256;
 
   /// The maximum wait for a direct link, see `Barrier`.
-  private static final long CROSSING_MILLIS = 1_000;
+  private static final long FORWARDING_MILLIS = 1_000;
 
-  private static final Outcome CROSSED = new Outcome.Appended(0, false, List.of());
+  private static final Outcome FORWARD_CONFIRMED = new Outcome.Appended(0, false, List.of());
 
   private final ConnectionControl connection;
   private final Distributor distributor;
   private final Loop loop;
   private final Store store;
   private final RemoteNodes remote;
-  private final DirectForwarder crossings;
+  private final DirectForwarder forwarder;
   private final AppliedMessages applied;
   private final int[] inLog = new int[3]; // by QoS
   private final int[] followers = new int[3];
-  private long crossesUntilMillis;
+  private long forwardsUntilMillis;
   private long stored; // a position at or after the publisher's last message in the log
-  private int crossing; // QoS 1 messages that other nodes have not confirmed yet
-  private boolean crosses; // whether the current message is forwarded directly
+  private int unconfirmedForwards; // QoS 1 messages that other nodes have not confirmed yet
+  private boolean forwardsCurrent; // whether the current message is forwarded directly
   private boolean resends; // a forwarded message fell back to the log, so the rest must follow
-  private List<Runnable> afterCrossings = List.of();
+  private List<Runnable> afterPendingForwards = List.of();
   private @Nullable Runnable afterWrites;
   private boolean paused;
 
@@ -69,7 +69,7 @@ public final class ClusterPaths implements PublishPaths {
     this.loop = distributor.loop();
     this.store = store;
     this.remote = remote;
-    this.crossings = remote.crossings(loop);
+    this.forwarder = remote.forwarder(loop);
     this.applied = applied;
   }
 
@@ -81,13 +81,13 @@ public final class ClusterPaths implements PublishPaths {
 
   @Override
   public void end(Runnable then) {
-    afterCrossings(then);
+    afterPendingForwards(then);
   }
 
   @Override
   public boolean wouldOvertake(Delivery message, Route route, boolean isComplete) {
     if (message.qos() == 0) {
-      return message.retain() && loop.nowMillis() < crossesUntilMillis;
+      return message.retain() && loop.nowMillis() < forwardsUntilMillis;
     }
     // Decided only here, because other threads change the inputs of this decision.
     boolean isDirect =
@@ -96,18 +96,21 @@ public final class ClusterPaths implements PublishPaths {
             && !message.retain()
             && !route.isDurable(1)
             && inLog[1] == 0;
-    crosses = isDirect && !resends && canCross(route) && haveApplied(route.nodes());
-    return message.qos() == 1 && crossing > 0 && !crosses && (!isDirect || route.hasOtherNodes());
+    forwardsCurrent = isDirect && !resends && canForward(route) && haveApplied(route.nodes());
+    return message.qos() == 1
+        && unconfirmedForwards > 0
+        && !forwardsCurrent
+        && (!isDirect || route.hasOtherNodes());
   }
 
   /// Whether the direct links can carry the loop's current message at QoS 1.
-  private boolean canCross(Route route) {
+  private boolean canForward(Route route) {
     for (RemoteSubscriber node : route.nodes()) {
       if (!node.confirms()) {
         return false;
       }
     }
-    return route.hasOtherNodes() && route.isPlain() && crossings.hasRoomFor(distributor.delivery());
+    return route.hasOtherNodes() && route.isPlain() && forwarder.hasRoomFor(distributor.delivery());
   }
 
   private boolean haveApplied(RemoteSubscriber[] nodes) {
@@ -120,28 +123,28 @@ public final class ClusterPaths implements PublishPaths {
   }
 
   @Override
-  public void afterCrossing(int qos, Runnable then) {
+  public void afterForwarding(int qos, Runnable then) {
     connection.pause(PauseReason.ORDER);
-    Runnable goOn =
+    Runnable proceed =
         () -> {
           then.run();
           connection.resume(PauseReason.ORDER);
         };
     if (qos == 1) {
-      afterCrossings(goOn);
+      afterPendingForwards(proceed);
       return;
     }
-    crossesUntilMillis = 0;
+    forwardsUntilMillis = 0;
     distributor.flush();
-    remote.afterCatchingUp(loop, goOn);
+    remote.afterCatchingUp(loop, proceed);
   }
 
-  private void afterCrossings(Runnable then) {
-    if (crossing == 0) {
+  private void afterPendingForwards(Runnable then) {
+    if (unconfirmedForwards == 0) {
       then.run();
     } else {
-      afterCrossings = new ArrayList<>(afterCrossings);
-      afterCrossings.add(then);
+      afterPendingForwards = new ArrayList<>(afterPendingForwards);
+      afterPendingForwards.add(then);
     }
   }
 
@@ -151,12 +154,12 @@ public final class ClusterPaths implements PublishPaths {
       return false; // QoS 0 that takes the log stays in order
     }
     return (inLog[1] + inLog[2] > 0 && route.hasListeners())
-        || (crossing > 0 && route.hasOtherNodes());
+        || (unconfirmedForwards > 0 && route.hasOtherNodes());
   }
 
   @Override
   public boolean hasWrites() {
-    return inLog[1] + inLog[2] + crossing > 0;
+    return inLog[1] + inLog[2] + unconfirmedForwards > 0;
   }
 
   @Override
@@ -179,18 +182,18 @@ public final class ClusterPaths implements PublishPaths {
 
   @Override
   public boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete) {
-    if (qos == 1 && crosses) {
+    if (qos == 1 && forwardsCurrent) {
       followers[qos] = 0;
       return true;
     }
     boolean isFar = qos > 0 && route.hasOtherNodes();
-    if (mustStore || !isComplete || isFar && (qos == 2 || !canCross(route))) {
+    if (mustStore || !isComplete || isFar && (qos == 2 || !canForward(route))) {
       followers[qos] = 0;
     } else if (!isFar && inLog[qos] == 0
         || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
       // Without a majority, QoS 0 keeps flowing.
       if (route.hasOtherNodes()) {
-        crossesUntilMillis = loop.nowMillis() + CROSSING_MILLIS;
+        forwardsUntilMillis = loop.nowMillis() + FORWARDING_MILLIS;
         distributor.sendBehind(stored);
       }
       return false;
@@ -213,12 +216,12 @@ public final class ClusterPaths implements PublishPaths {
       @Nullable MessageTrace trace,
       Consumer<Outcome> answered) {
     Message message = append.message();
-    if (message.qos() != 1 || !crosses) {
+    if (message.qos() != 1 || !forwardsCurrent) {
       log(append, series, to -> to.distributeStored(message, route, members, trace), answered);
       return;
     }
-    crossing++;
-    crossings.add(
+    unconfirmedForwards++;
+    forwarder.add(
         distributor.delivery(),
         route.nodes(),
         isConfirmed -> onSettled(isConfirmed, append, series, answered));
@@ -252,16 +255,16 @@ public final class ClusterPaths implements PublishPaths {
       Lane.@Nullable Series series,
       Consumer<Outcome> answered) {
     if (isConfirmed && !resends) {
-      answered.accept(CROSSED);
+      answered.accept(FORWARD_CONFIRMED);
     } else {
       resends = true;
       inLog[1]++;
       log(append, series, unused -> {}, answered); // already delivered on this node
     }
-    if (--crossing == 0) {
+    if (--unconfirmedForwards == 0) {
       resends = false;
-      List<Runnable> waiting = afterCrossings;
-      afterCrossings = List.of();
+      List<Runnable> waiting = afterPendingForwards;
+      afterPendingForwards = List.of();
       waiting.forEach(Runnable::run);
       runIfWritten();
     }

@@ -405,7 +405,7 @@ public final class Inbound {
     boolean isComplete = paths.isComplete(delivery.qos(), route);
     if (paths.wouldOvertake(delivery, route, isComplete)) {
       Message waiting = delivery.message();
-      paths.afterCrossing(waiting.qos(), () -> publishAfterWait(waiting, route, packetId));
+      paths.afterForwarding(waiting.qos(), () -> publishAfterWait(waiting, route, packetId));
       return;
     }
     if (paths.wouldOvertakeWrites(delivery, route) && writeWait().isAllowed()) {

@@ -25,14 +25,14 @@ public interface PublishPaths {
   /// @param then runs when none of the publisher's messages can need the store any more
   void end(Runnable then);
 
-  /// Whether a message must wait for [#afterCrossing].
+  /// Whether a message must wait for [#afterForwarding].
   ///
   /// @param isComplete the result of [#isComplete]
   boolean wouldOvertake(Delivery message, Route route, boolean isComplete);
 
   /// Runs a task when other nodes have delivered the publisher's earlier messages of this QoS.
   /// Until then, the publisher is paused.
-  void afterCrossing(int qos, Runnable then);
+  void afterForwarding(int qos, Runnable then);
 
   /// Whether a subscriber could get a message before earlier ones of a higher QoS, which still wait
   /// for the store or for other nodes.

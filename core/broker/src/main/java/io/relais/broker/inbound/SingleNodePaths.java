@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class SingleNodePaths implements PublishPaths {
   private final Distributor distributor;
   private final AckLevel storedLevel;
-  private final int[] onTheWay = new int[3]; // messages in flight to the store, by QoS
+  private final int[] inTransit = new int[3]; // messages in flight to the store, by QoS
   private @Nullable Runnable afterWrites;
 
   public SingleNodePaths(Distributor distributor, AckLevel storedLevel) {
@@ -41,26 +41,26 @@ public final class SingleNodePaths implements PublishPaths {
   }
 
   @Override
-  public void afterCrossing(int qos, Runnable then) {
+  public void afterForwarding(int qos, Runnable then) {
     then.run();
   }
 
   @Override
   public boolean wouldOvertakeWrites(Delivery message, Route route) {
-    if (onTheWay[2] > 0) {
+    if (inTransit[2] > 0) {
       return message.qos() < 2 && route.hasListeners();
     }
     // Only persistent sessions get QoS 1 from the store, and stored messages stay in order.
-    return onTheWay[1] > 0
+    return inTransit[1] > 0
         && message.qos() == 0
         && route.hasPersistents()
         && !message.retain()
-        && onTheWay[0] == 0;
+        && inTransit[0] == 0;
   }
 
   @Override
   public boolean hasWrites() {
-    return onTheWay[1] + onTheWay[2] > 0;
+    return inTransit[1] + inTransit[2] > 0;
   }
 
   @Override
@@ -84,7 +84,7 @@ public final class SingleNodePaths implements PublishPaths {
   @Override
   public boolean needsAnswer(int qos, Route route, boolean mustStore, boolean isComplete) {
     // If earlier messages wait for the store, later ones must not overtake them.
-    return mustStore || onTheWay[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0);
+    return mustStore || inTransit[qos] > 0 && (qos == 2 || route.durableQosMax() >= 0);
   }
 
   @Override
@@ -99,10 +99,10 @@ public final class SingleNodePaths implements PublishPaths {
     if (qos < 2) {
       distributor.distribute(route, members, true);
     }
-    onTheWay[qos]++;
+    inTransit[qos]++;
     Consumer<Outcome> stored =
         outcome -> {
-          onTheWay[qos]--;
+          inTransit[qos]--;
           if (qos == 2 && outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
             distributor.distributeStored(append.message(), route, members, trace);
           }

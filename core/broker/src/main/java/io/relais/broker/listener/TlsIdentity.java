@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /// [TlsFile], and [#CRL_BYTES_MAX] for the lists.
 final class TlsIdentity implements TlsContexts {
   private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private static final int CRL_BYTES_MAX = 32 << 20;
 
@@ -175,13 +175,13 @@ final class TlsIdentity implements TlsContexts {
     boolean logged = true;
     while (true) {
       try {
-        Thread.sleep(BETWEEN_LOOKS);
+        Thread.sleep(POLL_INTERVAL);
       } catch (InterruptedException unused) { // closed
         return;
       }
       rotateTicketKeys(Instant.now());
       FileSnapshot now = FileSnapshot.at(settings);
-      lookAtLists(now);
+      checkRevocationLists(now);
       if (now.sameAs(served)) {
         failed = served;
         logged = true;
@@ -235,7 +235,7 @@ final class TlsIdentity implements TlsContexts {
 
   /// Applies lists that have changed or expired. If they cannot be read twice in a row, no client
   /// certificate is trusted. Once is not enough, because a file may just be changing.
-  private void lookAtLists(FileSnapshot now) {
+  private void checkRevocationLists(FileSnapshot now) {
     if (settings.crl().isEmpty()) {
       return;
     }

@@ -346,17 +346,17 @@ public final class Loop {
     held.add(resume);
     if (!waitsForRelief) {
       waitsForRelief = true;
-      lookForRelief();
+      checkForRelief();
     }
   }
 
-  private void lookForRelief() {
+  private void checkForRelief() {
     var unused =
         eventLoop.schedule(
             () -> {
               relieve();
               if (waitsForRelief) {
-                lookForRelief();
+                checkForRelief();
               }
             },
             RELIEF_MILLIS,

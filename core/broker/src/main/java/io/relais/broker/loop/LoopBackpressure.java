@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 /// Owner: any thread except a loop. Limits: [#KIB_MAX].
 public final class LoopBackpressure {
   private static final int KIB_MAX = 32 * 1024;
-  private static final long LOOKS_EACH_MILLIS = 2;
+  private static final long CHECK_INTERVAL_MILLIS = 2;
 
   private final Semaphore room = new Semaphore(KIB_MAX);
 
@@ -35,7 +35,7 @@ public final class LoopBackpressure {
     if (loop.isAhead()) {
       var unused =
           loop.eventLoop()
-              .schedule(() -> release(loop, size), LOOKS_EACH_MILLIS, TimeUnit.MILLISECONDS);
+              .schedule(() -> release(loop, size), CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     } else {
       room.release(size);
     }

@@ -79,7 +79,7 @@ final class Dispatcher {
   private long next;
   private boolean behind = true;
   private boolean reading;
-  private boolean looksAgain;
+  private boolean isRecheckScheduled;
   private long othersFrom = NONE; // the first entry that was left to other nodes
   private long deniedFrom = NONE; // the first entry that no member accepts
   private long freshFrom; // other nodes have had time to claim the entries below this sequence
@@ -342,7 +342,7 @@ final class Dispatcher {
       starved = false;
     }
     read();
-    lookAgain();
+    scheduleRecheck();
   }
 
   /// The members that can receive a message. Returns the same array if all members can.
@@ -359,16 +359,16 @@ final class Dispatcher {
 
   /// Schedules a recheck while entries are waiting, so delivery does not depend on a single
   /// wake-up.
-  private void lookAgain() {
-    if (held.isEmpty() && othersFrom == NONE || looksAgain) {
+  private void scheduleRecheck() {
+    if (held.isEmpty() && othersFrom == NONE || isRecheckScheduled) {
       return;
     }
-    looksAgain = true;
+    isRecheckScheduled = true;
     var unused =
         loop.eventLoop()
             .schedule(
                 () -> {
-                  looksAgain = false;
+                  isRecheckScheduled = false;
                   freshFrom = lookedBelow;
                   lookedBelow = Math.max(lookedBelow, next);
                   if (othersFrom < freshFrom) {
@@ -386,13 +386,13 @@ final class Dispatcher {
         && (!member.isAnswered || receiver.isBusy())) {
       return false; // another member can begin sooner
     }
-    return member.onTheWay < receiver.credit();
+    return member.inTransit < receiver.credit();
   }
 
   private void give(Subscription member, QueueEntry entry) {
     var given = new AssignedEntry(this, entry, member, AssignedEntry.NOT_MOVED);
     int qos = Math.min(entry.qos(), member.qos); // [MQTT-4.8.2-3]
-    member.onTheWay++;
+    member.inTransit++;
     out.add(entry.sequence());
     boolean canReturn = qos == 1 || named;
     if (qos > 0 && member.session().isPersistent() || canReturn && clustered) {
@@ -476,7 +476,7 @@ final class Dispatcher {
   /// The entry is no longer in the queue, so other cached entries may be stale too.
   private void onMissing(AssignedEntry one) {
     out.remove(one.entry().sequence());
-    one.member().onTheWay--;
+    one.member().inTransit--;
     letGo();
     wake();
   }
@@ -507,7 +507,7 @@ final class Dispatcher {
       }
     }
     // From now on, the load of the members includes these entries.
-    tell(() -> entries.forEach(one -> one.member().onTheWay--));
+    tell(() -> entries.forEach(one -> one.member().inTransit--));
   }
 
   private void onAssigned(List<AssignedEntry> assigned, List<Long> sequences) {
@@ -521,7 +521,7 @@ final class Dispatcher {
       if (sequence == Outcome.NO_ENTRY) {
         onMissing(one);
       } else if (sequence == Outcome.NO_MEMBER) {
-        member.onTheWay--;
+        member.inTransit--;
         takeBack(one.entry());
       } else {
         out.remove(one.entry().sequence());
@@ -536,7 +536,7 @@ final class Dispatcher {
     // The load of the members includes these entries after their loops have handled this batch.
     taken.forEach(
         (to, members) ->
-            to.eventLoop().execute(() -> tell(() -> members.forEach(one -> one.onTheWay--))));
+            to.eventLoop().execute(() -> tell(() -> members.forEach(one -> one.inTransit--))));
     wake();
   }
 

@@ -195,7 +195,7 @@ public final class GroupMember {
   }
 
   /// Keeps [#load()] up to date from now on, because the session is a member of a shared group.
-  public void tellLoad(SubscriptionFilter filter) {
+  public void startReportingLoad(SubscriptionFilter filter) {
     if (groups.isEmpty()) {
       groups = new ArrayList<>(1);
     }

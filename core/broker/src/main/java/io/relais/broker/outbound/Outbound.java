@@ -378,7 +378,7 @@ public final class Outbound implements Subscriber {
     queue.drain();
     retained.onDrained();
     if (!out.isBlocked() && backlog.isEmpty(1) && queue.waiting() == 0) {
-      retained.goOn();
+      retained.resumeSending();
     }
     if (wakeReplays != null) {
       wakeReplays.run();
@@ -395,7 +395,7 @@ public final class Outbound implements Subscriber {
         delivery.begin(message, loop.nowMillis());
         writer.send(delivery, 0, next.retain(), false, 0, next.ids());
         delivery.end();
-        timer.tellIfSlow(next.sinceMillis(), message.topic());
+        timer.reportIfSlow(next.sinceMillis(), message.topic());
       }
     }
     while (!backlog.isEmpty(1) && flow.hasRoom() && !out.isBlocked()) {
@@ -536,13 +536,13 @@ public final class Outbound implements Subscriber {
   }
 
   /// Reports the oldest waiting message to [SlowSubscribers].
-  void tellOldest() {
+  void reportOldest() {
     for (int qos = 0; qos <= 1; qos++) {
       Waiting oldest = backlog.oldest(qos);
       if (oldest != null) {
-        timer.tellIfSlow(oldest.sinceMillis(), oldest.message().topic());
+        timer.reportIfSlow(oldest.sinceMillis(), oldest.message().topic());
       }
     }
-    timer.tellIfSlow();
+    timer.reportIfSlow();
   }
 }

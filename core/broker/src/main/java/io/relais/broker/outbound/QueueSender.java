@@ -217,7 +217,7 @@ final class QueueSender implements Loop.Buffered {
     if (verdict == Verdict.LATER || verdict == Verdict.FAILED) {
       busy = true;
       if (verdict == Verdict.LATER) {
-        outbound.rights().ask(message.topic(), entry.qos(), this::goOn);
+        outbound.rights().ask(message.topic(), entry.qos(), this::resumeSending);
       }
       return false;
     }
@@ -276,11 +276,11 @@ final class QueueSender implements Loop.Buffered {
               if (outcome instanceof Outcome.Found) {
                 awaitedId = 0;
               }
-              goOn();
+              resumeSending();
             });
   }
 
-  private void goOn() {
+  private void resumeSending() {
     busy = false;
     outbound.drain();
   }

@@ -104,18 +104,18 @@ public final class RetainedSender {
   }
 
   /// Continues with subscriptions that an earlier connection did not finish.
-  public void goOn(Outcome.Claimed claimed, Predicate<SubscriptionFilter> isSubscribed) {
+  public void resumeSending(Outcome.Claimed claimed, Predicate<SubscriptionFilter> isSubscribed) {
     for (StoredSubscription subscription : claimed.subscriptions()) {
       String after = claimed.owed().get(subscription.filter());
       if (after != null && subscription.filter().getsRetained()) {
         scans.add(new Scan(subscription, after.isEmpty() ? null : after, isSubscribed));
       }
     }
-    goOn();
+    resumeSending();
   }
 
   /// Continues after the client has read its messages.
-  void goOn() {
+  void resumeSending() {
     if (!reading && !scans.isEmpty()) {
       readPage();
     }

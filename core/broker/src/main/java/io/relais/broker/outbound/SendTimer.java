@@ -46,7 +46,7 @@ final class SendTimer {
   void onAcknowledged(long acknowledged) {
     if (sequence != NONE && acknowledged >= sequence) {
       sequence = NONE;
-      tellIfSlow(sinceMillis, topic);
+      reportIfSlow(sinceMillis, topic);
     }
   }
 
@@ -61,7 +61,7 @@ final class SendTimer {
     sequence = NONE;
   }
 
-  void tellIfSlow(long waitsSinceMillis, String ofTopic) {
+  void reportIfSlow(long waitsSinceMillis, String ofTopic) {
     long took = loop.nowMillis() - waitsSinceMillis;
     if (took >= slow.thresholdMillis()) {
       slow.onLatency(outbound, took, ofTopic, loop.nowMillis());
@@ -69,9 +69,9 @@ final class SendTimer {
   }
 
   /// Reports the current measurement, even if it is not finished.
-  void tellIfSlow() {
+  void reportIfSlow() {
     if (sequence != NONE) {
-      tellIfSlow(sinceMillis, topic);
+      reportIfSlow(sinceMillis, topic);
     }
   }
 

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// Measurements count for the current half of the time window and the one before.
 ///
 /// Owner: the loop. Limits: twice [SlowLimits#count()] subscribers with slow messages. It checks
-/// [#LOOKED_AT_ONCE] lagging sessions per second.
+/// [#CHECK_BATCH_SIZE] lagging sessions per second.
 public final class SlowSubscribers {
-  private static final int LOOKED_AT_ONCE = 2_000;
-  private static final long LOOKS_EACH_MILLIS = 1_000;
+  private static final int CHECK_BATCH_SIZE = 2_000;
+  private static final long CHECK_INTERVAL_MILLIS = 1_000;
 
   /// A subscriber with slow messages.
   private static final class Slow {
@@ -167,14 +167,15 @@ public final class SlowSubscribers {
 
   /// Called at each tick of the loop.
   public void tick(long nowMillis) {
-    if (lagging.isEmpty() && floorMillis == 0 || nowMillis - lookedAtMillis < LOOKS_EACH_MILLIS) {
+    if (lagging.isEmpty() && floorMillis == 0
+        || nowMillis - lookedAtMillis < CHECK_INTERVAL_MILLIS) {
       return;
     }
     lookedAtMillis = nowMillis;
     floorMillis = 0; // the window slides
-    for (int n = Math.min(lagging.size(), LOOKED_AT_ONCE); n > 0; n--) {
+    for (int n = Math.min(lagging.size(), CHECK_BATCH_SIZE); n > 0; n--) {
       Lag lag = lagging.remove();
-      if (look(lag, nowMillis)) {
+      if (checkLag(lag, nowMillis)) {
         lagging.add(lag);
       } else {
         lag.outbound.onLagForgotten();
@@ -183,7 +184,7 @@ public final class SlowSubscribers {
   }
 
   /// @return whether messages are still waiting
-  private boolean look(Lag lag, long nowMillis) {
+  private boolean checkLag(Lag lag, long nowMillis) {
     Outbound outbound = lag.outbound;
     long waiting = outbound.laggingMessages();
     if (!lag.outbound.session().isOpen() || waiting == 0) {
@@ -197,7 +198,7 @@ public final class SlowSubscribers {
       lag.sinceMillis = nowMillis;
       lag.half = half;
     }
-    outbound.tellOldest();
+    outbound.reportOldest();
     return true;
   }
 

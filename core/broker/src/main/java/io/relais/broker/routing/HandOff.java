@@ -65,7 +65,7 @@ final class HandOff {
           start = ends[i];
         }
       }
-      onTheWay.addAndGet(-charged);
+      inTransit.addAndGet(-charged);
       Arrays.fill(what, 0, count, null);
       Arrays.fill(members, 0, count, null);
       used = 0;
@@ -110,7 +110,7 @@ final class HandOff {
   private final Loop from;
   private final Distributor to;
   private final AtomicReference<@Nullable Batch> spare = new AtomicReference<>();
-  private final AtomicLong onTheWay = new AtomicLong();
+  private final AtomicLong inTransit = new AtomicLong();
   private @Nullable Batch gathering;
 
   HandOff(Loop from, Distributor to) {
@@ -119,7 +119,7 @@ final class HandOff {
   }
 
   boolean isFull() {
-    return onTheWay.get() > FULL_BYTES;
+    return inTransit.get() > FULL_BYTES;
   }
 
   /// Called on the source loop.
@@ -172,7 +172,7 @@ final class HandOff {
     Batch batch = gathering;
     if (batch != null) {
       gathering = null;
-      onTheWay.addAndGet(batch.charged);
+      inTransit.addAndGet(batch.charged);
       to.loop().eventLoop().execute(batch);
     }
   }

@@ -155,7 +155,7 @@ public final class SharedGroup {
 
   /// The work of a member, including entries that a dispatcher has just sent.
   private static int load(Subscription member) {
-    return member.subscriber.load() + member.onTheWay;
+    return member.subscriber.load() + member.inTransit;
   }
 
   /// Chooses one of all members in a cluster.

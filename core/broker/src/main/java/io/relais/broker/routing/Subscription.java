@@ -26,7 +26,7 @@ public final class Subscription {
 
   /// The number of entries in flight from a `Dispatcher`, not yet counted in the session's load.
   /// Only the dispatcher's loop writes this field. Other threads read an estimate.
-  public int onTheWay;
+  public int inTransit;
 
   public Subscription(Subscriber subscriber, StoredSubscription stored) {
     this.subscriber = subscriber;

@@ -125,7 +125,7 @@ final class ActiveSubscriptions {
       return;
     }
     if (shared) {
-      outbound.groupMember().tellLoad(filter);
+      outbound.groupMember().startReportingLoad(filter);
       joinOrLeave(subscriber);
       if (before != null) {
         tree.leave(before);

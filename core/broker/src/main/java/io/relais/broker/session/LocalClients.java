@@ -11,17 +11,17 @@ import java.util.function.BooleanSupplier;
 /// Owner: none, immutable. Any thread.
 ///
 /// @param isDrained whether the node is draining and no message waits for its store
-public record LocalClients(Loop loop, SessionRegistry directory, BooleanSupplier isDrained)
+public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSupplier isDrained)
     implements Barrier.Duties {
-  public LocalClients(Loop loop, SessionRegistry directory, Store store) {
-    this(loop, directory, () -> store.isDraining() && !store.hasWaitingMessages());
+  public LocalClients(Loop loop, SessionRegistry sessionRegistry, Store store) {
+    this(loop, sessionRegistry, () -> store.isDraining() && !store.hasWaitingMessages());
   }
 
   @Override
   public void flush(Runnable then) {
     loop.afterAllTurns(
         () -> {
-          if (directory.size() == 0 && isDrained.getAsBoolean()) {
+          if (sessionRegistry.size() == 0 && isDrained.getAsBoolean()) {
             then.run(); // there is nothing to flush, so a slow disk need not delay the other nodes
           } else { // the store responds to a query after it has applied all earlier commands
             loop.lane().look(unused -> true, unused -> then.run());
@@ -31,7 +31,7 @@ public record LocalClients(Loop loop, SessionRegistry directory, BooleanSupplier
 
   @Override
   public void release(String clientId, Runnable then) {
-    Session session = directory.get(clientId);
+    Session session = sessionRegistry.get(clientId);
     if (session == null) {
       then.run();
       return;

@@ -329,7 +329,7 @@ public final class Session {
     outbound.open(claimed);
     subscriptions.open(claimed);
     status.open();
-    outbound.retained().goOn(claimed, subscriptions::has);
+    outbound.retained().resumeSending(claimed, subscriptions::has);
     if (recheck != null || outbound.rights().hasRefusals()) {
       recheck().scheduleRetry();
     }

@@ -32,7 +32,7 @@ class HeldMemoryTest {
     memory.hold(steady, 40);
     memory.hold(holder("stuck"), 40);
     memory.beginAnew(steady);
-    nanos += HeldMemory.PATIENCE_NANOS;
+    nanos += HeldMemory.TIMEOUT_NANOS;
 
     assertThat(memory.hold(holder("new"), 50)).isTrue();
 
@@ -93,8 +93,8 @@ class HeldMemoryTest {
     stopped.received = 10;
     for (int i = 0; i < 4; i++) {
       slow.received += 5;
-      nanos += HeldMemory.PATIENCE_NANOS / 2;
-      memory.look();
+      nanos += HeldMemory.TIMEOUT_NANOS / 2;
+      memory.checkProgress();
     }
 
     assertThat(memory.hold(holder("new"), 50)).isTrue();

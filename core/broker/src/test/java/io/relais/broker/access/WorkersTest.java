@@ -11,7 +11,7 @@ class WorkersTest {
   @Test
   void addresses_take_turns_however_many_tasks_each_has() throws Exception {
     var begun = new CountDownLatch(1);
-    var goOn = new CountDownLatch(1);
+    var proceed = new CountDownLatch(1);
     var order = new LinkedBlockingQueue<String>();
     try (var workers = new Workers("test-", 1)) {
       workers.execute(
@@ -19,7 +19,7 @@ class WorkersTest {
           () -> {
             begun.countDown();
             try {
-              goOn.await();
+              proceed.await();
             } catch (InterruptedException _) {
               Thread.currentThread().interrupt();
             }
@@ -29,7 +29,7 @@ class WorkersTest {
         workers.execute(task.substring(0, task.indexOf(' ')), () -> order.add(task));
       }
 
-      goOn.countDown();
+      proceed.countDown();
 
       for (String next : new String[] {"busy 1", "other 1", "third 1", "busy 2", "busy 3"}) {
         assertThat(order.poll(20, TimeUnit.SECONDS)).isEqualTo(next);

@@ -25,8 +25,8 @@ class FrameTest {
             "ANSWER",
             "RATES",
             "CONFIRMS",
-            "CROSSING",
-            "CROSSED");
+            "FORWARD",
+            "FORWARD_CONFIRMED");
   }
 
   @Test

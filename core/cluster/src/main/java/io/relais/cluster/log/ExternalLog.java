@@ -34,7 +34,7 @@ public final class ExternalLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalLog.class);
   private static final long RETRY_MILLIS = 500;
   private static final Duration WARNS_EACH = Duration.ofSeconds(30);
-  private static final long TELLS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long REPORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
 
   /// @param members the names of all nodes, including this one
@@ -132,18 +132,18 @@ public final class ExternalLog implements ReplicatedLog {
             onRecord(next, own);
             readIndex = next.index();
           }
-          if (clock.nanos() - toldNanos >= TELLS_EACH_NANOS) {
-            tellApplied();
+          if (clock.nanos() - toldNanos >= REPORT_INTERVAL_NANOS) {
+            reportApplied();
           }
         }
       } finally {
         writer = null;
-        tellApplied();
+        reportApplied();
       }
     }
   }
 
-  private void tellApplied() {
+  private void reportApplied() {
     if (!closed && !given.equals(told)) {
       told = given;
       toldNanos = clock.nanos();

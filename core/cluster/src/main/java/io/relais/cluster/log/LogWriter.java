@@ -141,13 +141,13 @@ final class LogWriter implements AutoCloseable {
 
   /// Waits until the server has confirmed an entry that was just read. A server can show a record
   /// before its replicas have it. If the confirmation got lost, that of a later record will do.
-  synchronized void awaitConfirmed(long stamp, Duration patience)
+  synchronized void awaitConfirmed(long stamp, Duration timeout)
       throws IOException, InterruptedException {
     long readNanos = clock.nanos();
     while (confirmedEntry != stamp
         && (confirmed == null || confirmed.sentNanos() - readNanos < 0)) {
       requireWorking();
-      long left = readNanos + patience.toNanos() - clock.nanos();
+      long left = readNanos + timeout.toNanos() - clock.nanos();
       if (left <= 0) {
         throw new IOException("The server of the log does not confirm what it gets");
       }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// A connection to another node.
 ///
 /// Owner: one thread reads, and one writes. Any thread may call [#isStuck]. Limits: a read waits
-/// for [#PATIENCE_MILLIS] unless its owner sets another time.
+/// for [#TIMEOUT_MILLIS] unless its owner sets another time.
 final class Link {
   static final int BUFFER_BYTES = 64 * 1024;
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int TIMEOUT_MILLIS = 10_000;
   private static final int NAME_BYTES_MAX = 1_000;
 
   final Socket socket;
@@ -31,7 +31,7 @@ final class Link {
   Link(Socket plain, @Nullable NodeTls tls, boolean isClient) throws IOException {
     this.plain = plain;
     plain.setTcpNoDelay(true);
-    plain.setSoTimeout(PATIENCE_MILLIS);
+    plain.setSoTimeout(TIMEOUT_MILLIS);
     socket = tls == null ? plain : tls.secure(plain, isClient);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
     out =
@@ -58,7 +58,7 @@ final class Link {
   /// Whether a write has made no progress for a long time. Sockets have no limit for that.
   boolean isStuck() {
     long since = writesSinceNanos;
-    return since != 0 && System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+    return since != 0 && System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
   }
 
   interface Reading {

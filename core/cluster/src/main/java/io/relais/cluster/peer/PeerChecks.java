@@ -102,7 +102,7 @@ public final class PeerChecks {
   }
 
   /// Looks for a member at this address too, whenever it does not answer at the known one.
-  public void lookAlsoAt(String member, InetSocketAddress address) {
+  public void addFallbackAddress(String member, InetSocketAddress address) {
     otherAddresses.put(member, address);
     network.checkSoon(member);
   }
@@ -143,7 +143,7 @@ public final class PeerChecks {
   /// @param probe queries the member at its known address
   public void checkRound(String other, AddressClaims.Probe probe) {
     if (check(other, probe).isEmpty()) {
-      lookElsewhere(other);
+      tryFallbackAddress(other);
     }
     InetSocketAddress address = addresses.get(other);
     Future<InetAddress> lookup = address == null ? null : resolver.resolve(address.getHostString());
@@ -158,7 +158,7 @@ public final class PeerChecks {
     }
   }
 
-  private void lookElsewhere(String other) {
+  private void tryFallbackAddress(String other) {
     InetSocketAddress at = otherAddresses.get(other);
     InetSocketAddress known = addresses.get(other);
     if (at == null || known == null || at.equals(known)) {
@@ -264,7 +264,7 @@ public final class PeerChecks {
     }
     String refusal = claims.judge(claimant, claimed, known);
     if (refusal.isEmpty()) {
-      lookAlsoAt(other, claimed);
+      addFallbackAddress(other, claimed);
     } else {
       otherAddresses.remove(other, claimed);
     }

@@ -217,8 +217,8 @@ public final class Peers implements PeerView, AutoCloseable {
   }
 
   /// Looks for a member at this address too, whenever it does not answer at the known one.
-  public void lookAlsoAt(String member, InetSocketAddress address) {
-    checks.lookAlsoAt(member, address);
+  public void addFallbackAddress(String member, InetSocketAddress address) {
+    checks.addFallbackAddress(member, address);
   }
 
   @Override

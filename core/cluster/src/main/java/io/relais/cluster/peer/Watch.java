@@ -23,9 +23,9 @@ final class Watch implements AutoCloseable {
 
   private @Nullable Link link;
 
-  void begin(Link opened, int patienceMillis) throws IOException {
+  void begin(Link opened, int timeoutMillis) throws IOException {
     link = opened;
-    opened.socket.setSoTimeout(patienceMillis);
+    opened.socket.setSoTimeout(timeoutMillis);
   }
 
   /// @return null if there is no connection, or the other node has closed it. A node of an older

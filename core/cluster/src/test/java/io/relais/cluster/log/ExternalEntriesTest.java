@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /// What an [ExternalLog] passes to its replica, while its server fails.
 class ExternalEntriesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final UUID cluster = UUID.randomUUID();
   private final MemoryServer server = new MemoryServer();
@@ -217,7 +217,7 @@ class ExternalEntriesTest {
 
       log.requestCheckpoint();
 
-      await().atMost(PATIENCE.dividedBy(2)).until(() -> server.first() == entry);
+      await().atMost(TIMEOUT.dividedBy(2)).until(() -> server.first() == entry);
     }
   }
 
@@ -257,7 +257,7 @@ class ExternalEntriesTest {
   }
 
   private Throwable failure() throws Exception {
-    return failure.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return failure.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static byte[] bytes(String text) {
@@ -265,6 +265,6 @@ class ExternalEntriesTest {
   }
 
   private static void until(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE).until(condition);
+    await().pollInterval(Duration.ofMillis(5)).atMost(TIMEOUT).until(condition);
   }
 }

@@ -31,7 +31,7 @@ public final class WebServer implements AutoCloseable {
   private static final int OF_ADDRESS_MAX = 100;
   private static final int LARGE_BYTES_MAX = 8 << 20;
   private static final int BACKLOG = 256;
-  private static final long LOOK_MILLIS = 500;
+  private static final long POLL_INTERVAL_MILLIS = 500;
   private static final long PAUSE_MILLIS = 500;
 
   /// Answers a request, on the virtual thread of its connection.
@@ -74,7 +74,10 @@ public final class WebServer implements AutoCloseable {
     Thread.ofPlatform().daemon().name("relais-admin-accept").start(this::accept);
     var unused =
         timer.scheduleWithFixedDelay(
-            () -> endLate(System.nanoTime()), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            () -> endLate(System.nanoTime()),
+            POLL_INTERVAL_MILLIS,
+            POLL_INTERVAL_MILLIS,
+            TimeUnit.MILLISECONDS);
   }
 
   public InetSocketAddress address() {

@@ -45,7 +45,7 @@ record Arguments(List<Object> listed, Map<String, Object> named, Scope scope) {
   Object orDefault(@Nullable Object result, int position, Object value, String wanted) {
     Object found = result == null ? find(position, "default") : result;
     if (found == null) {
-      throw Python.unfit(value, wanted);
+      throw Python.typeMismatch(value, wanted);
     }
     return found;
   }

@@ -91,7 +91,7 @@ final class Dates {
     return switch (other) {
       case Duration length -> adds ? time.plus(length) : time.minus(length);
       case OffsetDateTime earlier when !adds -> Duration.between(earlier, time);
-      default -> throw Python.unfit(other, "a timedelta");
+      default -> throw Python.typeMismatch(other, "a timedelta");
     };
   }
 

@@ -89,7 +89,7 @@ final class Methods {
     if (value instanceof Map<?, ?> map) {
       return map;
     }
-    throw Python.unfit(value, "an object");
+    throw Python.typeMismatch(value, "an object");
   }
 
   private static Filters.Filter members(BinaryOperator<Object> result) {
@@ -103,7 +103,7 @@ final class Methods {
     if (value instanceof String) {
       return Printer.text(value, scope);
     }
-    throw Python.unfit(value, "a text");
+    throw Python.typeMismatch(value, "a text");
   }
 
   private static Filters.Filter ofText(BiFunction<String, Arguments, Object> result) {

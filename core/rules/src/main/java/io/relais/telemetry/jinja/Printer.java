@@ -49,7 +49,7 @@ final class Printer {
           case Map<?, ?> unused -> literal(value, Style.PYTHON, scope, 0);
           case OffsetDateTime time -> Dates.iso(time).replace('T', ' ');
           case Duration time -> Dates.text(time);
-          default -> throw Python.unfit(value, "a text");
+          default -> throw Python.typeMismatch(value, "a text");
         };
     scope.spend(text.length());
     return text;

@@ -48,12 +48,12 @@ final class Python {
 
   static Object defined(Object value) {
     if (value instanceof Undefined) {
-      throw unfit(value, "a value");
+      throw typeMismatch(value, "a value");
     }
     return value;
   }
 
-  static TemplateException unfit(Object value, String wanted) {
+  static TemplateException typeMismatch(Object value, String wanted) {
     if (value instanceof Undefined(String name)) {
       return new TemplateException("finds no " + shortened(name), true);
     }
@@ -94,7 +94,7 @@ final class Python {
     return switch (value) {
       case Number number -> number;
       case Boolean flag -> flag ? 1L : 0L;
-      default -> throw unfit(value, "a number");
+      default -> throw typeMismatch(value, "a number");
     };
   }
 
@@ -102,7 +102,7 @@ final class Python {
     if (number(value) instanceof Long whole) {
       return whole;
     }
-    throw unfit(value, "an integer");
+    throw typeMismatch(value, "an integer");
   }
 
   /// 1, 1.0 and true are the same key.
@@ -165,7 +165,7 @@ final class Python {
           case Map<?, ?> map -> map.keySet().stream();
           case String text -> text.codePoints().mapToObj(Character::toString);
           case Undefined unused -> Stream.empty();
-          default -> throw unfit(of, "a list");
+          default -> throw typeMismatch(of, "a list");
         };
     List<Object> elements = new ArrayList<>();
     all.forEach(

@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /// A new password for an account of the dashboard, which waits in a data directory for its node.
 public final class PasswordReset {
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final String password = Accounts.randomPassword();
   private final Path request;
@@ -26,10 +26,10 @@ public final class PasswordReset {
 
   /// @return whether the node has taken it in this time
   /// @throws IOException if it has refused it
-  public boolean await(Duration patience) throws IOException, InterruptedException {
+  public boolean await(Duration timeout) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
-    while (Files.exists(request) && System.nanoTime() - startNanos < patience.toNanos()) {
-      Thread.sleep(BETWEEN_LOOKS);
+    while (Files.exists(request) && System.nanoTime() - startNanos < timeout.toNanos()) {
+      Thread.sleep(POLL_INTERVAL);
     }
     if (Files.exists(request)) {
       return false;

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: the thread `relais-acme`. Any thread may ask for the [#problem].
 final class AcmeCertificate implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(AcmeCertificate.class);
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private static final int PROBLEM_CHARS_MAX = 1_000;
 
@@ -99,7 +99,7 @@ final class AcmeCertificate implements Worker.Task {
     } catch (IOException | RuntimeException e) {
       problemHere = "cannot store it: " + e;
     }
-    return BETWEEN_LOOKS;
+    return POLL_INTERVAL;
   }
 
   private void maintain() throws InterruptedException {

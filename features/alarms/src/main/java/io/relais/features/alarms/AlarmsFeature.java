@@ -147,7 +147,8 @@ public final class AlarmsFeature implements Feature {
           problems,
           context.broker().measurements().delayingNodes(),
           control != null && control.isUpgradePending());
-      cluster.checkConfiguration(context.running().unfit(), context.running().unappliedLimits());
+      cluster.checkConfiguration(
+          context.running().rejectionReason(), context.running().unappliedLimits());
     }
     plugins.check(context.clock().instant());
     if (context.listeners().isReady()) {

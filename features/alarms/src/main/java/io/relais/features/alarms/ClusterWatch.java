@@ -106,19 +106,19 @@ final class ClusterWatch {
     damaged.forEach((node, message) -> alarms.see(NodeAlarm.STORE_DAMAGED.kind, node, message));
   }
 
-  /// @param unfit why this node cannot apply what the API has set; null: it can
+  /// @param rejectionReason why this node cannot apply what the API has set; null: it can
   /// @param unapplied its limits that do not hold in the cluster; null: none
-  void checkConfiguration(@Nullable String unfit, @Nullable String unapplied) {
+  void checkConfiguration(@Nullable String rejectionReason, @Nullable String unapplied) {
     alarms.see(
         NodeAlarm.CONFIGURATION_DIFFERS.kind,
         null,
-        unfit != null,
-        unfit == null,
+        rejectionReason != null,
+        rejectionReason == null,
         0,
         1,
         () ->
             "what the API has set for all nodes does not fit the configuration of this one: "
-                + unfit);
+                + rejectionReason);
     // A change takes a moment to reach all nodes, which is no reason for an alarm.
 
     unappliedSeconds = unapplied == null ? 0 : unappliedSeconds + 1;

@@ -68,7 +68,7 @@ final class PluginWatch {
 
   private void compare() {
     difference =
-        installed.askOthers(true, NodeRpc.PATIENTLY).byNode().entrySet().stream()
+        installed.askOthers(true, NodeRpc.LONG_TIMEOUT).byNode().entrySet().stream()
             .filter(other -> !other.getValue().equals(own))
             .map(
                 other ->

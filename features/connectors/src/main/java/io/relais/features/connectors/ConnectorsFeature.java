@@ -54,7 +54,7 @@ public final class ConnectorsFeature implements Feature, EntryTester {
   }
 
   private void open() {
-    if (context.running().unfit() == null) {
+    if (context.running().rejectionReason() == null) {
       reconfigure(context.configuration()).run();
     }
   }

@@ -40,7 +40,7 @@ record DeviceViews(
   static final String PUBLISH = "publish:write";
 
   /// @param caller null: it gets neither values nor controls
-  RequestView look(@Nullable Caller caller) {
+  RequestView forCaller(@Nullable Caller caller) {
     return new RequestView(caller);
   }
 

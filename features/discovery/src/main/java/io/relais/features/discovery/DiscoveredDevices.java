@@ -78,7 +78,7 @@ final class DiscoveredDevices {
   private synchronized Map<String, Integer> ranks() {
     if (ranking.tryStart()) {
       long begun = clock.nanos();
-      DeviceViews.RequestView look = views.look(null);
+      DeviceViews.RequestView look = views.forCaller(null);
       Set<String> used = choices.selection().used();
       ranks =
           discovery.inventory().devices().values().stream()

@@ -198,7 +198,7 @@ final class DiscoveryCalls {
                                     choices.room(one)))),
             requireNonNullElse(
                 call.choice("order", DiscoveredDevices.Order.class), DiscoveredDevices.Order.NAME));
-    DeviceViews.RequestView look = views.look(call.caller());
+    DeviceViews.RequestView look = views.forCaller(call.caller());
     return Pages.of(all.navigableKeySet(), call, key -> look.of(requireNonNull(all.get(key))));
   }
 
@@ -215,7 +215,7 @@ final class DiscoveryCalls {
   }
 
   private DiscoveredDevice one(Call call) {
-    return views.look(call.caller()).of(device(call));
+    return views.forCaller(call.caller()).of(device(call));
   }
 
   private DiscoveredDevice change(Call call) {
@@ -226,7 +226,7 @@ final class DiscoveryCalls {
       history.end(List.of(device));
     }
     audit.note(call, before, shown(device));
-    return views.look(call.caller()).of(device);
+    return views.forCaller(call.caller()).of(device);
   }
 
   private DeviceChange shown(DeviceAnnouncement device) {

@@ -85,7 +85,7 @@ public final class DiscoveryFeature implements Feature {
     recording = Worker.virtual("discovery-history", history);
     owning = Worker.virtual("discovery-ownership", ownership);
     if (keys.discovery() && context.hasAdmin()) {
-      telemetry.showOnTiles(views::look);
+      telemetry.showOnTiles(views::forCaller);
       broker.documentChanges().follow(DeviceChoices.DEVICES, () -> discovery.onChosen(false));
       broker.documentChanges().follow(DeviceChoices.LISTS, () -> discovery.onChosen(true));
       discovery.listen(

@@ -99,11 +99,11 @@ class DeviceControlsTest {
             home.device().id(),
             "switch/a",
             null);
-    assertThat(requireNonNull(home.views.look(Home.OPERATOR).of(tile)).control()).isNotNull();
+    assertThat(requireNonNull(home.views.forCaller(Home.OPERATOR).of(tile)).control()).isNotNull();
 
     home.retain(config.replace("lamp", "secret"));
 
-    assertThat(home.views.look(null).of(tile))
+    assertThat(home.views.forCaller(null).of(tile))
         .isEqualTo(
             new BoardValues.Live(
                 ValueStatus.STALE,

@@ -118,7 +118,7 @@ class DeviceOwnershipTest {
             .formatted(id);
     Board.Tile tile = Json.MAPPER.readValue(json.replace('\'', '"'), Board.Tile.class);
     BoardValues.Source source =
-        requireNonNull(requireNonNull(home.views.look(null).of(tile)).source());
+        requireNonNull(requireNonNull(home.views.forCaller(null).of(tile)).source());
     assertThat(source.removed()).isTrue();
     return source.deviceName();
   }

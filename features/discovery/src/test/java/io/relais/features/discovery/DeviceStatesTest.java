@@ -103,7 +103,7 @@ class DeviceStatesTest {
                 home.announced().entities().getFirst().id()),
             Board.Tile.class);
 
-    assertThat(requireNonNull(home.views.look(null).of(tile)).status())
+    assertThat(requireNonNull(home.views.forCaller(null).of(tile)).status())
         .isEqualTo(ValueStatus.HAZARD);
   }
 
@@ -132,7 +132,7 @@ class DeviceStatesTest {
         """,
             Board.Tile.class);
 
-    BoardValues.Live onWall = requireNonNull(home.views.look(null).of(tile));
+    BoardValues.Live onWall = requireNonNull(home.views.forCaller(null).of(tile));
 
     assertThat(home.device().batteryLow()).isEqualTo(isLow);
     assertThat(onWall.source())

@@ -128,7 +128,7 @@ final class Home implements DeviceHistory.Recorder {
 
   List<DiscoveredDevice> devices() {
     return listed.all(_ -> true, DiscoveredDevices.Order.TROUBLE).values().stream()
-        .map(views.look(OPERATOR)::of)
+        .map(views.forCaller(OPERATOR)::of)
         .toList();
   }
 

@@ -61,7 +61,7 @@ final class ClusterNodes implements Rebalancing.Cluster {
       return new Moved(
           broker
               .moveClients(address, given.clients)
-              .get(NodeRpc.PATIENTLY.toMillis(), TimeUnit.MILLISECONDS));
+              .get(NodeRpc.LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("the node " + store.node() + " could not move its clients: " + e, e);
     } catch (InterruptedException e) {
@@ -76,7 +76,7 @@ final class ClusterNodes implements Rebalancing.Cluster {
       throw new IOException("the leader has changed");
     }
     return Stream.concat(
-            ownLoad().stream(), load.askOthers(true, NodeRpc.PATIENTLY).answers().stream())
+            ownLoad().stream(), load.askOthers(true, NodeRpc.LONG_TIMEOUT).answers().stream())
         .toList();
   }
 

@@ -77,7 +77,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
       telemetry.holdSinks();
     }
     // Without the settings of the API, it would delete their backlogs and use the wrong retention.
-    if (context.running().unfit() == null) {
+    if (context.running().rejectionReason() == null) {
       try {
         apply(settings);
       } catch (RuntimeException e) {

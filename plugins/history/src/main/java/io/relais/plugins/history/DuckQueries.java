@@ -57,7 +57,7 @@ public final class DuckQueries implements Queries {
   private static final long IMPORT_BYTES_MAX = 256 << 20;
 
   /// An export may take this many times as long as a query.
-  private static final int EXPORT_PATIENCE = 12;
+  private static final int EXPORT_TIMEOUT_FACTOR = 12;
 
   private interface Work<T> {
     T run(Catalog catalog, Database database) throws SQLException;
@@ -265,7 +265,7 @@ public final class DuckQueries implements Queries {
                   .formatted(select.run(catalog, database), Database.text(to.toString()), options));
           return true;
         },
-        timeout.get().multipliedBy(EXPORT_PATIENCE),
+        timeout.get().multipliedBy(EXPORT_TIMEOUT_FACTOR),
         () ->
             to.toFile().length() > bytesMax
                 ? "The export is larger than " + (bytesMax >> 20) + " MiB; choose a shorter range"

@@ -21,7 +21,7 @@ final class EvaluationBudget {
   private static final long STACK_BYTES = 64 << 20;
   private static final long UNITS_MAX = 16_000_000;
   private static final long UNTIMED_UNITS = 100_000;
-  private static final long LOOKS_EACH_UNITS = 1_000;
+  private static final long CHECK_INTERVAL_UNITS = 1_000;
 
   /// Ends the work from within a library, which may wrap it. So ask [#throwIfExceeded] afterwards.
   private static final class Exceeded extends RuntimeException {
@@ -49,7 +49,7 @@ final class EvaluationBudget {
       if (looksAt == UNTIMED_UNITS) {
         deadlineNanos = System.nanoTime() + timeout.toNanos();
       }
-      looksAt = spent + LOOKS_EACH_UNITS;
+      looksAt = spent + CHECK_INTERVAL_UNITS;
       require(
           System.nanoTime() - deadlineNanos < 0, "takes longer than telemetry.payloads.timeout");
     }

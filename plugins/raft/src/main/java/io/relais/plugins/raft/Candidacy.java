@@ -88,7 +88,7 @@ final class Candidacy {
   }
 
   /// Call this often while it [#doubts].
-  void look(RaftServer.Division division) {
+  void poll(RaftServer.Division division) {
     if (isTurn(division)) {
       synchronized (division) {
         if (division.getInfo().isFollower()

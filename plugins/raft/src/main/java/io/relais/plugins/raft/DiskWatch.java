@@ -29,7 +29,7 @@ final class DiskWatch {
     private long index;
     private long sinceNanos;
 
-    Duration look(long at, long wanted, long nowNanos) {
+    Duration poll(long at, long wanted, long nowNanos) {
       if (at != index || wanted <= at || sinceNanos == 0) {
         index = at;
         sinceNanos = nowNanos;
@@ -61,10 +61,10 @@ final class DiskWatch {
     return waited;
   }
 
-  void look(RaftServer.Division division) {
+  void poll(RaftServer.Division division) {
     long now = System.nanoTime();
     long synced = division.getRaftLog().getFlushIndex();
-    Duration wait = written.look(synced, syncing, now);
+    Duration wait = written.poll(synced, syncing, now);
     if (wait.compareTo(waited) >= 0 || now - waitedAtNanos > REMEMBERED.toNanos()) {
       waited = wait;
       waitedAtNanos = now;
@@ -72,8 +72,8 @@ final class DiskWatch {
     List<FollowerInfo> best = division.getInfo().isLeader() ? bestMajority(division) : List.of();
     long ofOthers = best.isEmpty() ? -1 : best.getLast().getMatchIndex();
     long committed = Math.min(ofOthers, division.getRaftLog().getLastCommittedIndex());
-    Duration unwritten = writtenByOthers.look(synced, ofOthers, now);
-    Duration unapplied = applied.look(division.getInfo().getLastAppliedIndex(), committed, now);
+    Duration unwritten = writtenByOthers.poll(synced, ofOthers, now);
+    Duration unapplied = applied.poll(division.getInfo().getLastAppliedIndex(), committed, now);
     if ((unwritten.compareTo(WRITE_MAX) > 0 || unapplied.compareTo(APPLY_MAX) > 0)
         && now - askedNanos > WRITE_MAX.toNanos()) {
       askedNanos = now;

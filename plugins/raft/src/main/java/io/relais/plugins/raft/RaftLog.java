@@ -51,7 +51,7 @@ public final class RaftLog implements Consensus.Log {
   static final String SEGMENT = "log_"; // as Ratis names its files
   private static final long TRANSFER_MILLIS = 3_000; // the log takes no entries meanwhile
   private static final long CHECKPOINT_MILLIS = 60_000;
-  private static final long LOOKS_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long IN_DOUBT_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Settings settings;
@@ -135,8 +135,8 @@ public final class RaftLog implements Consensus.Log {
     boolean hasWarned = false;
     while (!closed) {
       try {
-        candidacy.look(division);
-        disk.look(division);
+        candidacy.poll(division);
+        disk.poll(division);
         connections.serveOlderMembers();
       } catch (LogFailure e) { // the newer members may need this node
         if (!hasWarned) {
@@ -148,7 +148,8 @@ public final class RaftLog implements Consensus.Log {
             .setCause(e)
             .log("The log was not checked");
       }
-      LockSupport.parkNanos(candidacy.doubts(division) ? IN_DOUBT_EACH_NANOS : LOOKS_EACH_NANOS);
+      LockSupport.parkNanos(
+          candidacy.doubts(division) ? IN_DOUBT_EACH_NANOS : CHECK_INTERVAL_NANOS);
     }
   }
 

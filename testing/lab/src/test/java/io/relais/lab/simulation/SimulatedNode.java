@@ -72,7 +72,7 @@ final class SimulatedNode implements SteppedStore.Surroundings {
             this,
             clock,
             scheduler.random);
-    configured.forEach(peers().checks::lookAlsoAt);
+    configured.forEach(peers().checks::addFallbackAddress);
     after(0, this::step);
     after(0, this::watch);
     after(SCRUB_MILLIS, this::scrub);

@@ -54,7 +54,7 @@ class LanTest {
             Link.tcp(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(port))),
             MQTT_5)
-        .patience(Duration.ofSeconds(60));
+        .timeout(Duration.ofSeconds(60));
   }
 
   private static void awaitOutput(ServerProcess node, String... parts) {

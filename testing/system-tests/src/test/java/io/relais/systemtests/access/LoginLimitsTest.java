@@ -109,7 +109,7 @@ class LoginLimitsTest {
       Clients clients, ProtocolVersion version, String username, String password) {
     return clients
         .open(version)
-        .patience(Duration.ofSeconds(20)) // hashes take time
+        .timeout(Duration.ofSeconds(20)) // hashes take time
         .sendConnect(clients.id(), how -> how.username(username).password(password));
   }
 }

@@ -49,7 +49,7 @@ class ScramTest {
   private static final String METHOD = "SCRAM-SHA-256";
   private static final String USERS = "/api/v1/users";
   private static final String PASSWORD = "the right one";
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /// PostgreSQL has made this for the password `from postgres`.
   private static final String OF_POSTGRES =
@@ -63,7 +63,7 @@ class ScramTest {
   private record Login(MqttSocket socket, ScramClient scram) {
     static Login of(MqttSocket socket, String username, String password) {
       return new Login(
-          socket.patience(PATIENCE),
+          socket.timeout(TIMEOUT),
           ScramClient.builder()
               .advertisedMechanisms(List.of(METHOD))
               .username(username)
@@ -142,7 +142,7 @@ class ScramTest {
   }
 
   private ReasonCode withPassword(String username, String password) {
-    MqttSocket socket = relais.clients().open(MQTT_5).patience(PATIENCE);
+    MqttSocket socket = relais.clients().open(MQTT_5).timeout(TIMEOUT);
     socket.sendConnect("plain", how -> how.username(username).password(password));
     return socket.expect(Packet.Connack.class).reason();
   }

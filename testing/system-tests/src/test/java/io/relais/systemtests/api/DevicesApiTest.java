@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Devices, refusals and the rates of clients.
 class DevicesApiTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -29,7 +29,7 @@ class DevicesApiTest {
   void a_device_with_a_clean_session_is_remembered_until_it_is_forgotten() {
     connect("boiler").publish("heat", "20", 1).publish("heat", "21", 1).cut();
 
-    await().atMost(PATIENCE).until(() -> ids("devices?only=offline").equals(List.of("boiler")));
+    await().atMost(TIMEOUT).until(() -> ids("devices?only=offline").equals(List.of("boiler")));
     JsonNode device = get("devices/boiler");
     assertThat(device.get("reason").asString()).isEqualTo("connection-lost");
     assertThat(device.get("address").asString()).startsWith("127.0.0.1:");
@@ -45,7 +45,7 @@ class DevicesApiTest {
 
     client.disconnect();
 
-    await().atMost(PATIENCE).until(() -> ids("devices").isEmpty());
+    await().atMost(TIMEOUT).until(() -> ids("devices").isEmpty());
   }
 
   @Test
@@ -57,7 +57,7 @@ class DevicesApiTest {
     for (String id : List.of("boiler", "new", "")) {
       clients
           .open(MQTT_3_1_1)
-          .patience(PATIENCE)
+          .timeout(TIMEOUT)
           .sendConnect(id, how -> how.username("ann").password("a guess"))
           .expect(Packet.Connack.class);
     }
@@ -107,7 +107,7 @@ class DevicesApiTest {
     assertThat(get("devices/lamp").at("/values/0/mayBeOutdated").asBoolean()).isFalse();
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               for (int i = 0; i < 60; i++) {
@@ -175,7 +175,7 @@ class DevicesApiTest {
     MqttSocket many = connect("many");
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               large.publish("t", "x".repeat(10_000), 1);

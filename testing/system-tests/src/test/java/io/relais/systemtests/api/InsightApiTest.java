@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 class InsightApiTest {
   private static final String SLOW = "/api/v1/slow-subscribers";
   private static final String COUNTS = "/api/v1/topic-metrics";
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @RegisterExtension
   private final EmbeddedRelais relais =
@@ -76,7 +76,7 @@ class InsightApiTest {
     quick.receive();
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> { // what comes meanwhile shows that the first still is not acknowledged
               publisher.publish("plant/2", "y", 1);
@@ -95,7 +95,7 @@ class InsightApiTest {
     api.delete(SLOW).is(204);
     assertThat(items(SLOW)).isEmpty();
     slow.sendPuback(first);
-    await().atMost(PATIENCE).until(() -> isTold(items(SLOW), "slow"));
+    await().atMost(TIMEOUT).until(() -> isTold(items(SLOW), "slow"));
     assertThat(items(SLOW).getFirst().get("times").longValue()).isEqualTo(1);
   }
 
@@ -117,7 +117,7 @@ class InsightApiTest {
     }
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 items(SLOW + "?by=growth").stream()
@@ -144,7 +144,7 @@ class InsightApiTest {
       publisher.publish("plant/1", "x", 1);
     }
 
-    await().atMost(PATIENCE).until(() -> isTold(items(SLOW + "?by=growth"), "slow"));
+    await().atMost(TIMEOUT).until(() -> isTold(items(SLOW + "?by=growth"), "slow"));
 
     JsonNode told = items(SLOW + "?by=growth").getFirst();
     assertThat(told.get("queuedMessages").longValue()).isEqualTo(15);
@@ -213,7 +213,7 @@ class InsightApiTest {
     assertThat(numbers(one.get("in"))).containsExactly(1L, 1L, 0L);
     assertThat(one.get("messagesOut").longValue()).isEqualTo(8);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> counts("plant/+").get("messagesInPerSecond").doubleValue() > 0);
     api.delete(COUNTS + "/plant%2F1").is(204);
     api.delete(COUNTS + "/plant%2F1").is(404);
@@ -241,7 +241,7 @@ class InsightApiTest {
     publisher.publish("plant/1", "more than fits into so little", 0);
 
     back.receive();
-    await().atMost(PATIENCE).until(() -> counts("plant/1").get("messagesDropped").longValue() == 1);
+    await().atMost(TIMEOUT).until(() -> counts("plant/1").get("messagesDropped").longValue() == 1);
     assertThat(before).isZero();
     assertThat(numbers(counts("plant/1").get("out"))).containsExactly(1L, 1L, 0L);
   }

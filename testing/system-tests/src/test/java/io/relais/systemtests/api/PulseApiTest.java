@@ -34,7 +34,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Metrics of the API, alarms, and metrics that are sent to a collector.
 class PulseApiTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -54,7 +54,7 @@ class PulseApiTest {
       subscriber.receive();
     }
 
-    await().atMost(PATIENCE).until(() -> metrics("counters").get("messagesSent").longValue() == 10);
+    await().atMost(TIMEOUT).until(() -> metrics("counters").get("messagesSent").longValue() == 10);
     JsonNode counters = metrics("counters");
     assertThat(counters.get("messagesReceived").longValue()).isEqualTo(10);
     assertThat(counters.get("payloadBytesSent").longValue()).isEqualTo(30);
@@ -64,7 +64,7 @@ class PulseApiTest {
     assertThat(metrics("rates").get("messagesSent").doubleValue()).isPositive();
     String path = "/api/v1/metrics/history?name=messagesSent,clientsConnected&from=-10m";
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !api.get(path).get("series").get(0).get("points").isEmpty());
     JsonNode series = api.get(path).is(200).get("series");
     assertThat(series.get(0).get("name").stringValue()).isEqualTo("messagesSent");
@@ -84,7 +84,7 @@ class PulseApiTest {
 
     MqttSocket publisher = clients.connected(MQTT_5);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               publisher.publish("a", "abc", 1);
@@ -150,7 +150,7 @@ class PulseApiTest {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe("$events/alarm/+", 0);
     clients.connected(MQTT_5);
 
-    Packet.Publish event = watcher.patience(PATIENCE).receive();
+    Packet.Publish event = watcher.timeout(TIMEOUT).receive();
 
     assertThat(event.topic()).isEqualTo("$events/alarm/raised");
     JsonNode raised = Json.MAPPER.readTree(MqttSocket.text(event));
@@ -182,7 +182,7 @@ class PulseApiTest {
         .is(200);
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(alarms("").toString()).contains("1 of 1 connections"));
   }
 
@@ -191,7 +191,7 @@ class PulseApiTest {
     relais.restart("store=disk", "data=" + data, "alarms.disk-free-bytes=1023TiB");
     api = Api.ready(relais);
 
-    await().atMost(PATIENCE).until(() -> !alarms("").isEmpty());
+    await().atMost(TIMEOUT).until(() -> !alarms("").isEmpty());
 
     assertThat(alarms("").getFirst().get("name").stringValue()).isEqualTo("disk-nearly-full");
     assertThat(alarms("").getFirst().get("severity").stringValue()).isEqualTo("critical");

@@ -95,7 +95,7 @@ class TimelineApiTest {
   @Test
   void why_a_client_was_refused_is_told_even_if_its_version_cannot_say() {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
-    MqttSocket client = clients.open(MQTT_3_1_1).patience(Duration.ofSeconds(30));
+    MqttSocket client = clients.open(MQTT_3_1_1).timeout(Duration.ofSeconds(30));
 
     client.sendConnect("press-7", how -> how.username("bob").password("bobs password"));
     client.expect(Packet.Connack.class);

@@ -24,7 +24,7 @@ class TracesApiTest {
   private static final String TRACES = "/api/v1/traces";
 
   /// A password is checked, which takes its time on a machine that is busy.
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;
 
@@ -57,7 +57,7 @@ class TracesApiTest {
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
       api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
-      MqttSocket client = clients.open(MQTT_5).patience(PATIENCE);
+      MqttSocket client = clients.open(MQTT_5).timeout(TIMEOUT);
       client.connect("press-7", how -> how.username("ann").password("anns password"));
 
       List.of("'clientId': 'press-7'", "'username': 'ann'", "'address': '127.0.0.0/8'")
@@ -73,7 +73,7 @@ class TracesApiTest {
       client.disconnect();
       clients
           .open(MQTT_5)
-          .patience(PATIENCE)
+          .timeout(TIMEOUT)
           .connect("press-7", how -> how.username("ann").password("anns password"));
 
       for (String name : List.of("clientId", "username", "address")) {

@@ -49,7 +49,7 @@ class UsersApiTest {
   @TempDir private Path folder;
 
   private ReasonCode connect(String username, String password) {
-    MqttSocket client = clients.open(MQTT_5).patience(Duration.ofSeconds(20)); // hashes take time
+    MqttSocket client = clients.open(MQTT_5).timeout(Duration.ofSeconds(20)); // hashes take time
     client.sendConnect(clients.id(), how -> how.username(username).password(password));
     return client.expect(Packet.Connack.class).reason();
   }
@@ -111,7 +111,7 @@ class UsersApiTest {
   // ---- deleted users
 
   private MqttSocket connected(ProtocolVersion version, String username, String password) {
-    MqttSocket client = clients.open(version).patience(Duration.ofSeconds(20));
+    MqttSocket client = clients.open(version).timeout(Duration.ofSeconds(20));
     client.connect(clients.id(), how -> how.username(username).password(password));
     return client;
   }
@@ -145,7 +145,7 @@ class UsersApiTest {
 
     Files.writeString(file, bob);
 
-    anns.patience(Duration.ofSeconds(20));
+    anns.timeout(Duration.ofSeconds(20));
     assertThat(anns.expect(Packet.Disconnect.class).reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
     bobs.expectSilence();
   }

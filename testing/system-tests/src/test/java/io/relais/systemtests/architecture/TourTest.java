@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(UsualPorts.class)
 @Tag("tools")
 class TourTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String PASSWORD = "a password of the tour";
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```");
 
@@ -88,7 +88,7 @@ class TourTest {
     // The history has a value a moment after its acknowledgement.
     await()
         .pollInSameThread()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> finish(command(printed, "./relais ctl history")).contains("lyon"));
   }
 
@@ -121,7 +121,7 @@ class TourTest {
   private void awaitSubscription() {
     await()
         .pollInSameThread()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 finish("curl -s http://127.0.0.1:18083/metrics | grep subscriptions_made")
@@ -131,7 +131,7 @@ class TourTest {
   /// Without a terminal, passwords come from the environment.
   private String finish(String command) {
     try (ServerProcess process = start(command.replace(" -P - ", " "))) {
-      int code = process.awaitEnd(PATIENCE);
+      int code = process.awaitEnd(TIMEOUT);
       assertThat(code).as("%s%n%s", command, process.output()).isZero();
       return process.output();
     }
@@ -143,7 +143,7 @@ class TourTest {
 
   private void awaitOutput(String beginning, String words) {
     ServerProcess process = requireNonNull(running.get(command(running, beginning)));
-    await().atMost(PATIENCE).until(() -> process.output().contains(words) || !process.isAlive());
+    await().atMost(TIMEOUT).until(() -> process.output().contains(words) || !process.isAlive());
     assertThat(process.output()).contains(words);
   }
 

@@ -45,7 +45,7 @@ final class ClusterEvents {
     }
     cluster.awaitReady(NODES);
     await()
-        .atMost(ProcessCluster.PATIENCE)
+        .atMost(ProcessCluster.TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(cluster.status("n3", "state"))
@@ -80,7 +80,7 @@ final class ClusterEvents {
           await()
               .pollInSameThread()
               .pollInterval(Duration.ofMillis(500))
-              .atMost(ProcessCluster.PATIENCE)
+              .atMost(ProcessCluster.TIMEOUT)
               .untilAsserted(
                   () -> {
                     fleet.publishNext();
@@ -152,7 +152,7 @@ final class ClusterEvents {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), node("n3").port(Transport.TCP));
     var clients = new Clients(new BrokerUnderTest.Elsewhere(address));
     return ProcessCluster.connect(
-        () -> clients.open(MQTT_5).patience(ProcessCluster.PATIENCE),
+        () -> clients.open(MQTT_5).timeout(ProcessCluster.TIMEOUT),
         ConnectOptions.uniqueName(),
         how -> how);
   }
@@ -162,7 +162,7 @@ final class ClusterEvents {
     await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .atMost(ProcessCluster.PATIENCE)
+        .atMost(ProcessCluster.TIMEOUT)
         .untilAsserted(request::run);
   }
 

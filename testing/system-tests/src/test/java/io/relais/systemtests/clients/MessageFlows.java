@@ -238,13 +238,13 @@ final class MessageFlows implements AutoCloseable {
   }
 
   private MqttSocket rawClient() {
-    MqttSocket client = rawClients.open(MQTT_3_1_1).patience(ClientEvents.STALL_TIMEOUT);
+    MqttSocket client = rawClients.open(MQTT_3_1_1).timeout(ClientEvents.STALL_TIMEOUT);
     client.connect(ConnectOptions.uniqueName());
     return client;
   }
 
   private MqttSocket rawSession(String clientId) {
-    MqttSocket client = rawClients.open(MQTT_3_1_1).patience(ClientEvents.STALL_TIMEOUT);
+    MqttSocket client = rawClients.open(MQTT_3_1_1).timeout(ClientEvents.STALL_TIMEOUT);
     client.connect(clientId, Connecting::persistent);
     return client;
   }

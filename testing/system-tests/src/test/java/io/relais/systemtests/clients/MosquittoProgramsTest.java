@@ -30,7 +30,7 @@ class MosquittoProgramsTest {
   void a_request_gets_its_answer(ProtocolVersion version, Clients clients) throws Exception {
     String topic = clients.topic();
     String answers = clients.topic();
-    MqttSocket responder = clients.connected(version).patience(Duration.ofSeconds(10));
+    MqttSocket responder = clients.connected(version).timeout(Duration.ofSeconds(10));
     responder.subscribe(topic, 1);
     List<String> command = command("mosquitto_rr", version, clients);
     command.addAll(List.of("-t", topic, "-e", answers, "-m", "how much?", "-q", "1", "-W", "8"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Node-RED reads only one Subscription Identifier of a message.
 @Tag("clients")
 class NodeRedTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final List<String> INPUTS =
       List.of("clean-door", "clean-all", "kept-door", "kept-all");
 
@@ -53,10 +53,10 @@ class NodeRedTest {
   void overlapping_inputs_get_each_message_once_also_from_the_queue() throws IOException {
     Api api = Api.ready(relais);
     Clients clients = relais.clients();
-    MqttSocket watcher = clients.connected(MQTT_5).patience(PATIENCE).subscribe("got/#", 1);
+    MqttSocket watcher = clients.connected(MQTT_5).timeout(TIMEOUT).subscribe("got/#", 1);
     MqttSocket door = clients.connected(MQTT_5);
     startNodeRed();
-    await().atMost(PATIENCE).until(() -> api.get("/api/v1/subscriptions").get("items").size() == 5);
+    await().atMost(TIMEOUT).until(() -> api.get("/api/v1/subscriptions").get("items").size() == 5);
 
     door.publish("home/door", "0", 0).publish("home/door", "1", 1).publish("home/door", "2", 2);
     assertEachInputGets(watcher, "0", "1", "2");

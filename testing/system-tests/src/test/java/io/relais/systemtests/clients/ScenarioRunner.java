@@ -97,7 +97,7 @@ final class ScenarioRunner {
   }
 
   private static MqttSocket connectPublisher(Clients rawClients) {
-    MqttSocket publisher = rawClients.open(MQTT_5).patience(ClientEvents.STALL_TIMEOUT);
+    MqttSocket publisher = rawClients.open(MQTT_5).timeout(ClientEvents.STALL_TIMEOUT);
     publisher.connect(ConnectOptions.uniqueName());
     return publisher;
   }

@@ -1,7 +1,7 @@
 package io.relais.systemtests.cluster;
 
 import static io.relais.systemtests.cluster.LoopbackCluster.ALL;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,7 +49,7 @@ class BadNetworkTest {
     }
     cluster.awaitReady(ALL);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 cluster.api("n1").post("/api/v1/cluster/transfer", "{\"node\": \"n1\"}").status()
@@ -70,11 +70,11 @@ class BadNetworkTest {
 
     Objects.requireNonNull(cables.get("n1")).isBlocked = true;
 
-    await().atMost(PATIENCE).until(() -> second.get("/health/ready").status() == 503);
+    await().atMost(TIMEOUT).until(() -> second.get("/health/ready").status() == 503);
     for (String name : List.of("n2", "n3")) {
       cluster.connect(name, name, how -> how).publishRetained("t", name, 1);
     }
-    await().atMost(PATIENCE).until(() -> second.get("/health/ready").status() == 200);
+    await().atMost(TIMEOUT).until(() -> second.get("/health/ready").status() == 200);
   }
 
   @Test

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BarrierTest {
   private static final int TRIES = 10_000;
   private static final int AT_ONCE = 40;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final long seed = Long.getLong("relais.seed", 1);
   private final MemoryCluster cluster = new MemoryCluster(seed);
@@ -57,7 +57,7 @@ class BarrierTest {
   }
 
   private MqttSocket open(int node) {
-    return cluster.node(node).clients().open(MQTT_5).patience(PATIENCE);
+    return cluster.node(node).clients().open(MQTT_5).timeout(TIMEOUT);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.relais.systemtests.cluster;
 
 import static io.relais.systemtests.cluster.LoopbackCluster.ALL;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -57,7 +57,7 @@ class ChangedFilesTest {
 
       assertThat(queueMessages(cluster.api("n1"))).isEqualTo("20");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () -> cluster.api("n1").get("/api/v1/alarms").body(),
               all ->
@@ -75,7 +75,7 @@ class ChangedFilesTest {
         assertThat(text(keeper.receive())).isEqualTo("" + i);
       }
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   !cluster

@@ -2,7 +2,7 @@ package io.relais.systemtests.cluster;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -99,7 +99,7 @@ class ChangingMembersTest {
     MqttSocket heir = cluster.connect("n2", "heir", how -> how);
     Packet.Subscription job = MqttSocket.subscription("$exclusive/job", 1);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> !heir.suback(Properties.NONE, job).reasons().getFirst().isError());
     cluster.api("n2").get("/api/v1/clients/holder").is(404);
     expectStaysOut("n3");
@@ -109,7 +109,7 @@ class ChangingMembersTest {
     MqttSocket guest = cluster.connect("n1", "guest", how -> how);
     assertThat(cluster.ctl("n1", "remove", "n1")).contains("Removed n1");
     expectSentTo(guest, "n2");
-    assertThat(cluster.node("n1").process().awaitEnd(PATIENCE)).isZero();
+    assertThat(cluster.node("n1").process().awaitEnd(TIMEOUT)).isZero();
     assertThat(cluster.node("n1").output()).contains(REMOVED);
     expectStaysOut("n1");
     assertThat(cluster.status("n2", "role")).isEqualTo(Map.of("n2", "leader"));
@@ -165,7 +165,7 @@ class ChangingMembersTest {
 
   private void expectStaysOut(String name) {
     ServerProcess again = cluster.launch(name, "n1", "n2", "n3");
-    assertThat(again.awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(again.awaitEnd(TIMEOUT)).isEqualTo(1);
     assertThat(again.output()).contains(REMOVED).doesNotContain("Relais is ready");
   }
 
@@ -191,7 +191,7 @@ class ChangingMembersTest {
     assertThat(first.get("/health/ready").is(503).text("status")).isEqualTo("draining");
     assertThat(cluster.status("n1", "state")).containsEntry("n1", "draining");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> assertThat(cluster.node("n1").output()).containsPattern("n[23] leads"));
     Packet.Connack refusal =
@@ -205,16 +205,16 @@ class ChangingMembersTest {
     mourner.publish("other", "", 1).expectNothingFor(Duration.ofMillis(500));
 
     cluster.ctl("n3", "drain", "--undo", "n1");
-    await().atMost(PATIENCE).until(() -> first.get("/health/ready").status() == 200);
+    await().atMost(TIMEOUT).until(() -> first.get("/health/ready").status() == 200);
     cluster.connect("n1", "welcome", how -> how);
 
     sigterm("n3");
     expectSentTo(mourner, "n1", "n2");
-    assertThat(cluster.node("n3").process().awaitEnd(PATIENCE)).isZero();
+    assertThat(cluster.node("n3").process().awaitEnd(TIMEOUT)).isZero();
     sigterm("n1");
     sigterm("n2");
-    assertThat(cluster.node("n1").process().awaitEnd(PATIENCE)).isZero();
-    assertThat(cluster.node("n2").process().awaitEnd(PATIENCE)).isZero();
+    assertThat(cluster.node("n1").process().awaitEnd(TIMEOUT)).isZero();
+    assertThat(cluster.node("n2").process().awaitEnd(TIMEOUT)).isZero();
   }
 
   @Test
@@ -230,7 +230,7 @@ class ChangingMembersTest {
       apis.forEach(
           (name, api) ->
               await()
-                  .atMost(PATIENCE)
+                  .atMost(TIMEOUT)
                   .until(() -> api.delete("/api/v1/nodes/" + name + "/drain").status() == 204));
     }
   }

@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,7 +49,7 @@ class CopiedDataTest {
 
     ServerProcess newest = cluster.launch("n3", ALL);
 
-    assertThat(newest.awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(newest.awaitEnd(TIMEOUT)).isEqualTo(1);
     assertThat(newest.output()).contains("that n1 and n2 do not have", "relais cluster recover");
     cluster.awaitAlarm("n1", "node-diverged");
     assertThat(List.of(cluster.readiness("n1"), cluster.readiness("n2"))).containsOnly(200);
@@ -71,13 +71,13 @@ class CopiedDataTest {
 
     ServerProcess clone = launchClone();
 
-    assertThat(clone.awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(clone.awaitEnd(TIMEOUT)).isEqualTo(1);
     assertThat(clone.output()).contains("still runs at " + cluster.address("n3"));
     cluster.awaitAlarm("n1", "node-cloned");
 
     cluster.stop("n3");
     ServerProcess restarted = launchClone();
-    assertThat(restarted.awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(restarted.awaitEnd(TIMEOUT)).isEqualTo(1);
     assertThat(restarted.output()).contains("is a copy");
     cluster.launch("n3", ALL);
     cluster.awaitReady("n3");

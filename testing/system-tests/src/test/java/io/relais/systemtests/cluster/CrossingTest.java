@@ -31,7 +31,7 @@ class CrossingTest {
   private final MqttSocket publisher = connected(0, how -> how.will("t", "will", 1, false));
 
   private MqttSocket connected(int node, UnaryOperator<Connecting> how) {
-    MqttSocket socket = cluster.node(node).clients().open(MQTT_5).patience(Duration.ofSeconds(30));
+    MqttSocket socket = cluster.node(node).clients().open(MQTT_5).timeout(Duration.ofSeconds(30));
     socket.connect(cluster.node(node).clients().id(), how);
     return socket;
   }

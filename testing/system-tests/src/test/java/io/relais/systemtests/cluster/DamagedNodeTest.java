@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,7 +39,7 @@ class DamagedNodeTest {
     cluster.launch("n2", ALL);
 
     cluster.awaitAlarm("n3", "the data of n1 is damaged");
-    assertThat(cluster.node("n1").process().awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(cluster.node("n1").process().awaitEnd(TIMEOUT)).isEqualTo(1);
     cluster.restartExited(ALL);
     cluster.awaitReady(ALL);
     assertThat(cluster.home().resolve("n1/before-repair")).doesNotExist();

@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -56,7 +56,7 @@ class DiscoveryTest {
     assertThat(text(cluster.connect("r-1", "second", how -> how).subscribe("kept", 1).receive()))
         .isEqualTo("from before");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(cluster.status("r-0", "state"))

@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -43,7 +43,7 @@ class ExternalLogTest {
 
       second.replicaof("127.0.0.1", ServerProcess.freePort());
       publisher.sendPublish("t", "only on the primary", 1, 2);
-      await().atMost(PATIENCE).until(() -> cluster.alarms("n1").contains("0 replicas confirm"));
+      await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("0 replicas confirm"));
       publisher.expectNothingFor(Duration.ofMillis(100));
       cluster.kill("n1");
       use(both, 0);
@@ -52,7 +52,7 @@ class ExternalLogTest {
       second.replicaofNoOne();
 
       for (String name : new String[] {"n1", "n2"}) {
-        assertThat(cluster.node(name).process().awaitEnd(PATIENCE)).isEqualTo(1);
+        assertThat(cluster.node(name).process().awaitEnd(TIMEOUT)).isEqualTo(1);
         assertThat(cluster.node(name).output())
             .contains("has lost it. Acknowledged messages may be lost");
       }
@@ -60,7 +60,7 @@ class ExternalLogTest {
       cluster.connect("n2", "publisher", how -> how).publish("t", "b", 1);
       MqttSocket keeper = cluster.connect("n1", "keeper", Connecting::persistent);
       assertThat(text(keeper.receive()) + text(keeper.receive())).isEqualTo("ab");
-      await().atMost(PATIENCE).until(() -> cluster.alarms("n1").contains("log-lost"));
+      await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("log-lost"));
 
       primary.startAgain();
       cluster.kill("n2");
@@ -77,7 +77,7 @@ class ExternalLogTest {
       cluster.create("n1", "n2");
       cluster.kill("n1");
       cluster.connect("n2", "publisher", how -> how).publishRetained("t", "kept", 1);
-      await().atMost(PATIENCE).until(() -> "leader".equals(cluster.status("n2", "role").get("n2")));
+      await().atMost(TIMEOUT).until(() -> "leader".equals(cluster.status("n2", "role").get("n2")));
 
       DataDirectory.delete(cluster.home().resolve("n1"));
       cluster.launch("n1", "n1", "n2");
@@ -90,7 +90,7 @@ class ExternalLogTest {
           "created with a cluster.log of the type redis", cluster.launch("n1", "n1", "n2"));
 
       redis.del("relais-log");
-      await().atMost(PATIENCE).until(() -> cluster.alarms("n2").contains("does not exist"));
+      await().atMost(TIMEOUT).until(() -> cluster.alarms("n2").contains("does not exist"));
       cluster.kill("n2");
       use(server.url(), 0);
       cluster.launch("n2", "n1", "n2");
@@ -117,7 +117,7 @@ class ExternalLogTest {
   }
 
   private static void assertRefused(String why, ServerProcess node) {
-    assertThat(node.awaitEnd(PATIENCE)).as(node.output()).isEqualTo(1);
+    assertThat(node.awaitEnd(TIMEOUT)).as(node.output()).isEqualTo(1);
     assertThat(node.output()).contains(why);
   }
 

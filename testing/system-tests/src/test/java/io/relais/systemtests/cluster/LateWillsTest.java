@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -34,7 +34,7 @@ class LateWillsTest {
 
     MqttSocket watcher =
         cluster.connect("n3", "watcher", how -> how).subscribe("state/killed-gone", 1);
-    await().atMost(PATIENCE).until(() -> MqttSocket.text(watcher.receive()).equals("offline"));
+    await().atMost(TIMEOUT).until(() -> MqttSocket.text(watcher.receive()).equals("offline"));
     assertThat(retained())
         .containsExactly(
             "state/drained-back online",

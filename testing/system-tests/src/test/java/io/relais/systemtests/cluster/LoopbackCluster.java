@@ -1,7 +1,7 @@
 package io.relais.systemtests.cluster;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
@@ -112,7 +112,7 @@ public final class LoopbackCluster implements AutoCloseable {
   /// See [ProcessCluster#connect].
   MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> how) {
     return ProcessCluster.connect(
-        () -> node(name).clients().open(MQTT_5).patience(PATIENCE), clientId, how);
+        () -> node(name).clients().open(MQTT_5).timeout(TIMEOUT), clientId, how);
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.relais.systemtests.cluster;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.cluster.LoopbackCluster.ALL;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,7 +72,7 @@ class LostDisksTest {
   private void awaitAllRows(Api api) {
     String sql = "{\"sql\": \"SELECT count(*), count(DISTINCT value) FROM plant\"}";
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(api.post("/api/v1/history/sql", sql).is(200).get("rows").toString())

@@ -2,7 +2,7 @@ package io.relais.systemtests.cluster;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.systemtests.telemetry.Asking.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -94,6 +94,6 @@ class MaintenanceTest {
   }
 
   private static MqttSocket open(LoopbackCluster cluster, String node, ProtocolVersion version) {
-    return cluster.node(node).clients().open(version).patience(PATIENCE);
+    return cluster.node(node).clients().open(version).timeout(TIMEOUT);
   }
 }

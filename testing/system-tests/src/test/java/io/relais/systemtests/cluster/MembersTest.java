@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 class MembersTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path data;
   private final String members =
@@ -52,25 +52,25 @@ class MembersTest {
     Api last = first.on(nodes.getLast());
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> of(last, "state").values().stream().allMatch("ready"::equals));
     assertThat(of(last, "state")).containsOnlyKeys(NAMES);
     assertThat(of(last, "role").values())
         .containsExactlyInAnyOrder("leader", "follower", "follower");
-    await().atMost(PATIENCE).until(() -> of(first, "lag").values().stream().allMatch("0"::equals));
+    await().atMost(TIMEOUT).until(() -> of(first, "lag").values().stream().allMatch("0"::equals));
     assertThat(first.get("/health/ready").is(200).text("status")).isEqualTo("up");
 
     nodes.get(1).close();
 
-    await().atMost(PATIENCE).until(() -> "gone".equals(of(first, "state").get("n2")));
-    await().atMost(PATIENCE).until(() -> alarms(last).contains("node-gone"));
+    await().atMost(TIMEOUT).until(() -> "gone".equals(of(first, "state").get("n2")));
+    await().atMost(TIMEOUT).until(() -> alarms(last).contains("node-gone"));
     assertThat(first.get("/health/ready").is(200).text("status")).isEqualTo("up");
 
     nodes.getLast().close();
 
-    await().atMost(PATIENCE).until(() -> first.get("/health/ready").status() == 503);
+    await().atMost(TIMEOUT).until(() -> first.get("/health/ready").status() == 503);
     assertThat(first.get("/health/ready").text("status")).isEqualTo("no-quorum");
-    await().atMost(PATIENCE).until(() -> alarms(first).contains("no-quorum"));
+    await().atMost(TIMEOUT).until(() -> alarms(first).contains("no-quorum"));
     Api again = Api.ready(nodes.getFirst(), Api.PASSWORD);
     assertThat(of(again, "state")).containsEntry("n1", "no-quorum").containsEntry("n3", "gone");
   }

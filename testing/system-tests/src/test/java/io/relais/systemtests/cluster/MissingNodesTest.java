@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What the API does while nodes do not answer.
 @Tag("cluster")
 class MissingNodesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir Path data;
 
@@ -33,14 +33,14 @@ class MissingNodesTest {
       Api api = Api.ready(cluster.node("n1"));
       api.post("/api/v1/traces", json("{'name': 'one', 'topic': 'a'}")).is(201);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> api.get("/api/v1/traces/one/download?node=n3").status() == 200);
 
       cluster.node("n3").administration().store().bus().answerBy(_ -> never.join());
 
       for (String path : List.of("drops", "metrics", "metrics/history", "traces/one")) {
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(
                 () -> api.get("/api/v1/" + path).is(200).body().contains("\"missing\":[\"n3\"]"));
       }
@@ -59,7 +59,7 @@ class MissingNodesTest {
   void a_node_without_a_majority_shows_what_it_has_and_refuses_changes() {
     try (var cluster = new LoopbackCluster(data)) {
       String leader =
-          await().atMost(PATIENCE).until(() -> leader(cluster.node("n1")), name -> !name.isEmpty());
+          await().atMost(TIMEOUT).until(() -> leader(cluster.node("n1")), name -> !name.isEmpty());
       List<String> followers =
           Stream.of("n1", "n2", "n3").filter(name -> !name.equals(leader)).toList();
       Api api = Api.ready(cluster.node(followers.getFirst()));
@@ -68,11 +68,11 @@ class MissingNodesTest {
 
       cluster.node(leader).close();
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> api.get("/api/v1/nodes").body().matches(".*leaderChanges\":[1-9].*"));
       cluster.node(followers.getLast()).close();
-      await().atMost(PATIENCE).until(() -> api.get("/health/ready").status() == 503);
-      await().atMost(PATIENCE).until(() -> api.get("/api/v1/alarms").body().contains("no-quorum"));
+      await().atMost(TIMEOUT).until(() -> api.get("/health/ready").status() == 503);
+      await().atMost(TIMEOUT).until(() -> api.get("/api/v1/alarms").body().contains("no-quorum"));
 
       Api.Answer refused =
           api.post("/api/v1/bans", json("{'kind': 'client', 'value': 'a'}")).is(503);
@@ -98,7 +98,7 @@ class MissingNodesTest {
     builder.environment().put("RELAIS_PASSWORD", Api.PASSWORD);
     Process process = builder.redirectErrorStream(true).redirectOutput(out.toFile()).start();
     try {
-      assertThat(process.waitFor(PATIENCE)).isTrue();
+      assertThat(process.waitFor(TIMEOUT)).isTrue();
     } finally {
       process.destroyForcibly();
     }

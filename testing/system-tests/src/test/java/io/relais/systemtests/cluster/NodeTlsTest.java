@@ -159,7 +159,7 @@ class NodeTlsTest {
     List<String> command =
         new ArrayList<>(List.of("certs", "--cluster", "n1,n2,n3", "--dir", into.toString()));
     command.addAll(List.of(options));
-    WarmProgram.Ended ended = program.run(command, ProcessCluster.PATIENCE);
+    WarmProgram.Ended ended = program.run(command, ProcessCluster.TIMEOUT);
     assertThat(ended.code()).as(ended.output()).isZero();
     return into;
   }

@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,12 +29,12 @@ class NonVotingTest {
     cluster.api("n1").post("/api/v1/cluster/transfer", Api.json("{'node': 'n2'}")).is(409);
 
     cluster.kill("n1");
-    await().atMost(PATIENCE).until(() -> cluster.alarms("n2").contains("no-quorum"));
+    await().atMost(TIMEOUT).until(() -> cluster.alarms("n2").contains("no-quorum"));
     start("n1");
     publish("n2", "b");
     cluster.kill("n2");
     publish("n1", "c");
-    await().atMost(PATIENCE).until(() -> cluster.alarms("n1").contains("node-gone"));
+    await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("node-gone"));
     DataDirectory.delete(cluster.home().resolve("n2"));
     start("n2");
 
@@ -42,7 +42,7 @@ class NonVotingTest {
     assertThat(text(keeper.receive()) + text(keeper.receive()) + text(keeper.receive()))
         .isEqualTo("abc");
     cluster.ctl("n1", "remove", "n2");
-    assertThat(cluster.node("n2").process().awaitEnd(PATIENCE)).isZero();
+    assertThat(cluster.node("n2").process().awaitEnd(TIMEOUT)).isZero();
     publish("n1", "d");
   }
 

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 
 /// The API of n1 answers for clients that are connected to n2 and n3.
 class OneApiTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static LoopbackCluster cluster;
   private static Api api;
@@ -327,7 +327,7 @@ class OneApiTest {
   }
 
   private static MqttSocket connect(Clients clients, String id, UnaryOperator<Connecting> how) {
-    return ProcessCluster.connect(() -> clients.open(MQTT_5).patience(PATIENCE), id, how);
+    return ProcessCluster.connect(() -> clients.open(MQTT_5).timeout(TIMEOUT), id, how);
   }
 
   private static MqttSocket persistent(Clients clients, String id, String filter) {
@@ -351,6 +351,6 @@ class OneApiTest {
   }
 
   private static void soon(ThrowingRunnable check) {
-    await().atMost(PATIENCE).pollInSameThread().untilAsserted(check);
+    await().atMost(TIMEOUT).pollInSameThread().untilAsserted(check);
   }
 }

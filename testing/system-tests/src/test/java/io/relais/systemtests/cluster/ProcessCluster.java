@@ -45,7 +45,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 ///
 /// Owner: the test's thread. Register it with `@RegisterExtension`.
 public final class ProcessCluster implements AfterEachCallback, TestExecutionExceptionHandler {
-  public static final Duration PATIENCE = Duration.ofSeconds(90);
+  public static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Map<String, String> FIRST_PASSWORD =
       Map.of("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
   private static final Pattern API = Pattern.compile("http://127.0.0.1:(\\d+)");
@@ -116,7 +116,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
             name,
             CompletableFuture.supplyAsync(
                     () -> EmbeddedRelais.start(all), Thread.ofPlatform()::start)
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         apis.remove(name);
       } else {
         // Each node that knows the password would hash it.
@@ -133,7 +133,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     try (Api api = Api.at(new InetSocketAddress(apiPort(name)), null)) {
       await()
           .pollDelay(Duration.ZERO)
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> !api.get("/api/v1/session/first").is(200).get("known").asBoolean());
     }
   }
@@ -195,7 +195,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   void awaitOutput(String name, String words) {
     await(name + " says: " + words)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> node(name).output().contains(words));
   }
 
@@ -205,7 +205,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   public void kill(String name) {
     node(name).process().kill();
-    node(name).process().awaitEnd(PATIENCE);
+    node(name).process().awaitEnd(TIMEOUT);
   }
 
   /// Starts those of the members again whose process has exited, as systemd does.
@@ -224,7 +224,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   void awaitAlarm(String name, String words) {
     await(name + " shows the alarm: " + words)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertThat(alarms(name)).contains(words));
   }
 
@@ -245,7 +245,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   MqttSocket open(String name, ProtocolVersion version) {
-    return clients(name).open(version).patience(PATIENCE);
+    return clients(name).open(version).timeout(TIMEOUT);
   }
 
   /// An MQTT 5 client. It tries again while the nodes elect a leader.
@@ -259,7 +259,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> open.get().sendConnect(clientId, how),
             client -> {
@@ -336,7 +336,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     var output = new AtomicReference<>("");
     await()
         .pollInSameThread()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> output.set(run(all.toArray(String[]::new))));
     return Objects.requireNonNull(output.get());
   }
@@ -348,7 +348,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
         commands = new WarmProgram(home, Map.of("RELAIS_PASSWORD", Api.PASSWORD), null);
         opened.add(commands);
       }
-      WarmProgram.Ended ended = commands.run(List.of(arguments), PATIENCE);
+      WarmProgram.Ended ended = commands.run(List.of(arguments), TIMEOUT);
       assertThat(ended.code()).as(ended.output()).isZero();
       return ended.output();
     } catch (IOException e) {

@@ -1,7 +1,7 @@
 package io.relais.systemtests.cluster;
 
 import static io.relais.systemtests.api.Api.json;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.systemtests.telemetry.Asking.soon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,15 +110,13 @@ class RebalanceTest {
       String url = "--url=http://127.0.0.1:" + cluster.node("n2").api().getPort();
 
       WarmProgram.Ended waited =
-          commands.run(List.of("ctl", "cluster", "rebalance", "--wait", url), PATIENCE);
+          commands.run(List.of("ctl", "cluster", "rebalance", "--wait", url), TIMEOUT);
 
       assertThat(waited.output()).contains("3 of 3 moved clients have not connected again");
       assertThat(waited.code()).isEqualTo(1);
       assertThat(cluster.api("n1").get("/api/v1/clients?connected=true").get("items")).hasSize(9);
       assertThat(
-              commands
-                  .run(List.of("ctl", "cluster", "rebalance", "--status", url), PATIENCE)
-                  .code())
+              commands.run(List.of("ctl", "cluster", "rebalance", "--status", url), TIMEOUT).code())
           .isEqualTo(1);
     }
   }

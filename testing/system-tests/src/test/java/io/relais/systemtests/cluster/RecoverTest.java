@@ -1,7 +1,7 @@
 package io.relais.systemtests.cluster;
 
 import static io.relais.systemtests.cluster.LoopbackCluster.ALL;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -57,9 +57,9 @@ class RecoverTest {
     }
 
     // On the same cluster, because one takes long to start.
-    await().atMost(PATIENCE).until(() -> cluster.alarms("n1").contains("certificate-expires"));
+    await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("certificate-expires"));
     cluster.run("certs", "--cluster", "all", "--renew");
-    await().atMost(PATIENCE).until(() -> !cluster.alarms("n1").contains("certificate-expires"));
+    await().atMost(TIMEOUT).until(() -> !cluster.alarms("n1").contains("certificate-expires"));
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -50,10 +50,10 @@ class SickNodeTest {
 
     ServerProcess wrong = cluster.launch("n1", ALL);
 
-    assertThat(wrong.awaitEnd(PATIENCE)).isEqualTo(1);
+    assertThat(wrong.awaitEnd(TIMEOUT)).isEqualTo(1);
     assertThat(wrong.output()).contains("the data of this node differs from that of n2 and n3");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> cluster.alarms("n2").contains("the data of n1 has differed"));
     cluster.kill("n2");
     cluster.launch("n1", ALL);
@@ -88,7 +88,7 @@ class SickNodeTest {
     await()
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(1))
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               publisher.publishRetained("t", megabyte, 1);
@@ -102,7 +102,7 @@ class SickNodeTest {
     disk.heal();
     publisher.publishRetained("t", "last", 1);
     MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("t", 1);
-    await().pollInSameThread().atMost(PATIENCE).until(() -> text(reader.receive()).equals("last"));
+    await().pollInSameThread().atMost(TIMEOUT).until(() -> text(reader.receive()).equals("last"));
     assertThat(cluster.node("n3").output()).doesNotContain("so far behind");
   }
 
@@ -121,7 +121,7 @@ class SickNodeTest {
     cluster.kill("n2");
     await()
         .pollInSameThread()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               MqttSocket refused = cluster.connect("n3", "refused", how -> how);
@@ -148,7 +148,7 @@ class SickNodeTest {
     await()
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(1))
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> {
               int packetId = publisher.nextPacketId();
@@ -182,11 +182,11 @@ class SickNodeTest {
 
     publisher.publishRetained("t", "acknowledged by the others", 1);
 
-    await().atMost(PATIENCE).until(() -> sick.get("/health/ready").status() == 503);
+    await().atMost(TIMEOUT).until(() -> sick.get("/health/ready").status() == 503);
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> sick.get("/api/v1/alarms?node=n3").body().contains("sync-slow"));
     disk.heal();
-    await().atMost(PATIENCE).until(() -> sick.get("/health/ready").status() == 200);
+    await().atMost(TIMEOUT).until(() -> sick.get("/health/ready").status() == 200);
   }
 }

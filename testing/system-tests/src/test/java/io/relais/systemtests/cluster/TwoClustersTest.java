@@ -76,7 +76,7 @@ class TwoClustersTest {
         .until(
             () ->
                 new MqttSocket(name, Link.tcp(front), ProtocolVersion.MQTT_5)
-                    .patience(Duration.ofMinutes(1)),
+                    .timeout(Duration.ofMinutes(1)),
             Objects::nonNull);
   }
 

@@ -1,6 +1,6 @@
 package io.relais.systemtests.cluster;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.subscription;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -82,20 +82,20 @@ class UpgradeTest {
     restart(order.get(1), null);
     cluster.stop(order.getLast());
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(cluster.api(first).send("PUT", FINALIZE, null).is(409).toString())
                     .contains("upgrade or remove " + order.getLast()));
     restart(order.getLast(), null);
-    await().atMost(PATIENCE).until(() -> cluster.alarms(first).contains("upgrade-pending"));
+    await().atMost(TIMEOUT).until(() -> cluster.alarms(first).contains("upgrade-pending"));
     assertThat(storeFormat(first)).hasContent(storeFormatOf(format));
 
     assertThat(cluster.api(first).get("/api/v1/nodes").body()).contains("\"upgradePending\":true");
     cluster.ctl(first, "finalize");
 
     for (String name : ALL) {
-      await().atMost(PATIENCE).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
+      await().atMost(TIMEOUT).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
       assertThat(storeFormat(name)).hasContent("relais store format 8");
     }
     change(cluster.api(first), newKey).is(200);

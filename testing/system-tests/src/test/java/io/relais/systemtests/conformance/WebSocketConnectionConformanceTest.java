@@ -121,7 +121,7 @@ class WebSocketConnectionConformanceTest {
   @Test
   void a_refusal_reaches_the_client_over_websocket_too() throws IOException {
     MqttSocket socket = clients.over(link.webSocket("127.0.0.1", PATH, List.of("mqtt")), MQTT_5);
-    socket.patience(Duration.ofSeconds(5)).connect(clients.id());
+    socket.timeout(Duration.ofSeconds(5)).connect(clients.id());
 
     socket.send("f0 02 19 00");
 

@@ -1,7 +1,7 @@
 package io.relais.systemtests.connectors;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.systemtests.connectors.Flows.awaitConnected;
 import static io.relais.systemtests.connectors.Flows.change;
 import static io.relais.systemtests.connectors.Flows.drain;
@@ -101,11 +101,11 @@ class BridgeTest {
   }
 
   private MqttSocket here() {
-    return relais.clients().connected(MQTT_5).patience(PATIENCE);
+    return relais.clients().connected(MQTT_5).timeout(TIMEOUT);
   }
 
   private MqttSocket there() {
-    return far.connected(MQTT_5).patience(PATIENCE);
+    return far.connected(MQTT_5).timeout(TIMEOUT);
   }
 
   private static String next(MqttSocket client) {
@@ -177,7 +177,7 @@ class BridgeTest {
     RelaisProcess imported = closing(RelaisProcess.start(yaml));
     assertThat(next(there().subscribe("$SYS/broker/connection/+/state", 0)))
         .endsWith(".up/state 1 0");
-    MqttSocket local = closing(new Clients(imported)).connected(MQTT_5).patience(PATIENCE);
+    MqttSocket local = closing(new Clients(imported)).connected(MQTT_5).timeout(TIMEOUT);
     MqttSocket remote = there().subscribe("there/a", 2);
     local.publish("here/a", "out", 2);
     assertThat(next(remote)).isEqualTo("there/a out 2");
@@ -429,7 +429,7 @@ class BridgeTest {
         relais
             .clients()
             .connected(MQTT_5, how -> how.id("audit").persistent().resuming())
-            .patience(PATIENCE);
+            .timeout(TIMEOUT);
     assertThat(List.of(next(audit), next(audit), next(audit)))
         .containsExactly("here/a 0 1", "here/a 1 1", "here/a 2 1");
   }
@@ -491,7 +491,7 @@ class BridgeTest {
     String other = leader.equals("n1") ? "n2" : "n1";
     MqttSocket local = nodes.connect(other, "audit", Connecting::persistent).subscribe("in", 1);
     MqttSocket remote = there().subscribe("out", 1);
-    MqttSocket sender = nodes.connect(other, "sender", how -> how).patience(PATIENCE);
+    MqttSocket sender = nodes.connect(other, "sender", how -> how).timeout(TIMEOUT);
 
     Flows.publish(sender, "out", 2, 0, 200);
     Flows.publish(there(), "in", 2, 0, 400);
@@ -666,7 +666,7 @@ class BridgeTest {
                 .context()
                 .getServerSocketFactory()
                 .createServerSocket(0, 5, InetAddress.getLoopbackAddress()));
-    server.setSoTimeout((int) PATIENCE.toMillis());
+    server.setSoTimeout((int) TIMEOUT.toMillis());
     startRelais(
         "bridges.b. url=mqtts://127.0.0.1:%d ca=%s alpn=x-amzn-mqtt-ca topics.0.filter=a",
         server.getLocalPort(), files.authority());

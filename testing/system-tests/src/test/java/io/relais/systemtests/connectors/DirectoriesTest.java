@@ -4,7 +4,7 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.protocol.ReasonCode.BAD_USER_NAME_OR_PASSWORD;
 import static io.relais.protocol.ReasonCode.SERVER_UNAVAILABLE;
 import static io.relais.protocol.ReasonCode.SUCCESS;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.systemtests.telemetry.Asking.soon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -170,7 +170,7 @@ class DirectoriesTest {
     // GnuTLS cannot read the key as Java writes it.
     List<String> convert = List.of("openssl", "ec", "-in", "server.key", "-out", "slapd.key");
     try (var openssl = ServerProcess.start("openssl", convert, folder, _ -> true)) {
-      assertThat(openssl.awaitEnd(PATIENCE)).as(openssl.output()).isZero();
+      assertThat(openssl.awaitEnd(TIMEOUT)).as(openssl.output()).isZero();
     }
     slapd =
         RealServer.slapd(
@@ -242,7 +242,7 @@ class DirectoriesTest {
               password == null
                   ? how.username(username)
                   : how.username(username).password(password));
-      return socket.expect(Packet.Connack.class, PATIENCE).reason();
+      return socket.expect(Packet.Connack.class, TIMEOUT).reason();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -403,7 +403,7 @@ class DirectoriesTest {
             "relais",
             new Secret(PostgresProcess.PASSWORD, null),
             new ClientTls(null, null, null),
-            PATIENCE);
+            TIMEOUT);
     var format = new HashFormat(HashFormat.Algorithm.AUTO, HashFormat.SaltPosition.SUFFIX, 1);
     var directory = new SqlDirectory(remote, true, SqlQuery.parse("${username}"), format);
 
@@ -618,7 +618,7 @@ class DirectoriesTest {
             "authorization.rules.0.action=all",
             "authorization.rules.0.filter=a",
             "authorization.rules.0.group=night")) {
-      MqttSocket ann = relais.clients().open(MQTT_5).patience(PATIENCE);
+      MqttSocket ann = relais.clients().open(MQTT_5).timeout(TIMEOUT);
       ann.connect("ann", how -> how.username("ann").password("secret"));
 
       ann.sendPublish("a", "1", 1, 1);

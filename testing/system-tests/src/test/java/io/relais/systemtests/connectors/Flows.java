@@ -1,7 +1,7 @@
 package io.relais.systemtests.connectors;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.systemtests.telemetry.Asking.soon;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -92,7 +92,7 @@ final class Flows {
 
   /// The numbers that arrive before [#END], at QoS 0 or 1.
   static List<Integer> drain(MqttSocket client) {
-    client.patience(PATIENCE);
+    client.timeout(TIMEOUT);
     return Stream.generate(() -> text(client.receive()))
         .takeWhile(one -> !one.equals(END))
         .map(Integer::valueOf)
@@ -132,9 +132,9 @@ final class Flows {
                     "limits.payload-bytes=12MiB telemetry.rules.r. filter=a to.0=s telemetry.sinks.s. %s url=%s format=payload batch-time=0s timeout=1s",
                     sink, server.url().replace(":" + server.port(), ":" + proxy.getLocalPort())))) {
       Api api = Api.ready(relais);
-      relais.clients().connected(MQTT_5).patience(PATIENCE).publish("a", "x".repeat(10 << 20), 1);
+      relais.clients().connected(MQTT_5).timeout(TIMEOUT).publish("a", "x".repeat(10 << 20), 1);
 
-      proxy.setSoTimeout((int) PATIENCE.toMillis());
+      proxy.setSoTimeout((int) TIMEOUT.toMillis());
       try (Socket near = proxy.accept();
           var far = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
         var _ = threads.submit(() -> far.getInputStream().transferTo(near.getOutputStream()));
@@ -181,7 +181,7 @@ final class Flows {
   }
 
   static void publishAround(EmbeddedRelais relais, String topic, String payload) {
-    MqttSocket client = relais.clients().connected(MQTT_5).patience(PATIENCE);
+    MqttSocket client = relais.clients().connected(MQTT_5).timeout(TIMEOUT);
     publish(client, "p/good", 1, 0, 500);
     client.publish(topic, payload, 1);
     publish(client, "p/good", 1, 500, 999);

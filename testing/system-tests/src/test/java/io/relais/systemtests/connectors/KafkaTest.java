@@ -219,7 +219,7 @@ class KafkaTest {
       MqttSocket reader =
           clients
               .connected(MQTT_5)
-              .patience(ProcessCluster.PATIENCE)
+              .timeout(ProcessCluster.TIMEOUT)
               .subscribe("$replay/0/packed", 1);
 
       assertThat(
@@ -322,7 +322,7 @@ class KafkaTest {
       Api api = Api.ready(relais);
       awaitConnected(api, "sources", "s", true);
       MqttSocket reader =
-          relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE).subscribe("a", 1);
+          relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT).subscribe("a", 1);
       admin.deleteTopics(List.of("anew")).all().get();
       soon(() -> assertThat(state(api, "sources", "s").toString()).contains("has no topic"));
       create("anew", 1);

@@ -157,7 +157,7 @@ class LoginServicesTest {
     authorization.rules.0. effect=allow action=all filter=a group=night
     """,
                 "https://127.0.0.1:" + service.getAddress().getPort(), files.authority()))) {
-      var ann = relais.clients().open(MQTT_5).patience(ProcessCluster.PATIENCE);
+      var ann = relais.clients().open(MQTT_5).timeout(ProcessCluster.TIMEOUT);
       ann.connect("ann", how -> how.username("ann").password(token.serialize()));
       ann.sendPublish("a", "1", 1, 1);
 
@@ -203,7 +203,7 @@ class LoginServicesTest {
                 .toList();
 
         assertThat(waiting)
-            .map(one -> one.expect(Packet.Connack.class, ProcessCluster.PATIENCE).reason())
+            .map(one -> one.expect(Packet.Connack.class, ProcessCluster.TIMEOUT).reason())
             .containsOnly(ReasonCode.SUCCESS);
       }
     }

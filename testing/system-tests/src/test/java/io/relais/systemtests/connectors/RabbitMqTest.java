@@ -227,11 +227,7 @@ class RabbitMqTest {
                 "telemetry.rules.r. filter=call/# to.0=s telemetry.sinks.s. %1$s batch-time=0s telemetry.sources.s. %1$s queue=calls to=back/{key}",
                 "type=rabbitmq dot=%2E url=" + server.url()))) {
       var client =
-          relais
-              .clients()
-              .connected(MQTT_5)
-              .patience(ProcessCluster.PATIENCE)
-              .subscribe("back/#", 1);
+          relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT).subscribe("back/#", 1);
       for (byte[] correlation : List.of(new byte[] {'4', '2'}, new byte[] {0, -1})) {
         relais
             .clients()

@@ -1,7 +1,7 @@
 package io.relais.systemtests.connectors;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.systemtests.connectors.Flows.awaitConnected;
 import static io.relais.systemtests.connectors.Flows.keys;
 import static io.relais.systemtests.connectors.Flows.state;
@@ -126,7 +126,7 @@ class RedisTest {
           relais
               .clients()
               .connected(MQTT_5, how -> how.id("audit").persistent().resuming())
-              .patience(PATIENCE);
+              .timeout(TIMEOUT);
       assertThat(text(audit.receive())).isEqualTo(Api.json("{'device':'lamp'}"));
       assertThat(audit.receive().topic()).isEqualTo("fan/set");
       soon(() -> assertThat(redis.xpending("jobs", "relais-s").getTotal()).isZero());
@@ -173,7 +173,7 @@ class RedisTest {
             EmbeddedRelais.start(
                 keys("telemetry.sources.s. type=redis url=%s stream=anew to=a", server.url()))) {
       awaitConnected(Api.ready(relais), "sources", "s", true);
-      MqttSocket reader = relais.clients().connected(MQTT_5).patience(PATIENCE).subscribe("a", 1);
+      MqttSocket reader = relais.clients().connected(MQTT_5).timeout(TIMEOUT).subscribe("a", 1);
       redis.del("anew");
       redis.xadd("anew", StreamEntryID.NEW_ENTRY, Map.of("payload", "first"));
       assertThat(text(reader.receive())).isEqualTo("first");
@@ -187,7 +187,7 @@ class RedisTest {
             EmbeddedRelais.start(
                 keys("telemetry.sources.s. type=redis url=%s stream=left to=a", server.url()))) {
       awaitConnected(Api.ready(relais), "sources", "s", true);
-      MqttSocket reader = relais.clients().connected(MQTT_5).patience(PATIENCE).subscribe("a", 1);
+      MqttSocket reader = relais.clients().connected(MQTT_5).timeout(TIMEOUT).subscribe("a", 1);
       redis.eval(
           """
           redis.call('XADD', KEYS[1], '*', 'payload', 'orphan')

@@ -1,6 +1,6 @@
 package io.relais.systemtests.connectors;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.systemtests.connectors.Flows.awaitConnected;
 import static io.relais.systemtests.connectors.Flows.drain;
 import static io.relais.systemtests.connectors.Flows.keys;
@@ -37,8 +37,8 @@ final class RoundTrip {
     awaitConnected(nodes.api("n"), "sources", "s", true);
     nodes.connect("n", "audit", Connecting::persistent).subscribe("back/out", 1).disconnect();
     MqttSocket watcher =
-        nodes.connect("n", "watcher", how -> how).patience(PATIENCE).subscribe("back/out", 0);
-    MqttSocket sender = nodes.connect("n", "sender", how -> how).patience(PATIENCE);
+        nodes.connect("n", "watcher", how -> how).timeout(TIMEOUT).subscribe("back/out", 0);
+    MqttSocket sender = nodes.connect("n", "sender", how -> how).timeout(TIMEOUT);
 
     var load =
         CompletableFuture.runAsync(

@@ -26,7 +26,7 @@ final class Chromium implements BeforeAllCallback {
           Path.of("/usr/bin/google-chrome"));
 
   /// How long a page may take to look as a test wants it: two processors may be busy otherwise.
-  static final int PATIENCE_MILLIS = 20_000;
+  static final int TIMEOUT_MILLIS = 20_000;
 
   private static @Nullable Started started;
 
@@ -77,7 +77,7 @@ final class Chromium implements BeforeAllCallback {
                             "--disable-background-networking",
                             "--disable-component-update",
                             "--disable-sync")));
-    PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+    PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
     var now = new Started(playwright, browser);
     started = now;
     return now;

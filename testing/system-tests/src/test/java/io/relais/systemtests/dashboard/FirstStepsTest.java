@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class FirstStepsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Test
   void first_steps_stay_while_clients_are_connected_until_they_are_dismissed() {
@@ -106,11 +106,7 @@ class FirstStepsTest {
           "Connect the sensor with a will");
       assertThat(broker).containsText("Last will stored");
       MqttSocket outside =
-          relais
-              .clients()
-              .connected(MQTT_5)
-              .patience(PATIENCE)
-              .subscribe("learn/+/sensor/status", 0);
+          relais.clients().connected(MQTT_5).timeout(TIMEOUT).subscribe("learn/+/sensor/status", 0);
       press(visitor, "Pull the plug");
       assertThat(MqttSocket.text(outside.receive())).isEqualTo("offline");
       assertThat(broker).not().containsText("Last will stored");
@@ -276,7 +272,7 @@ class FirstStepsTest {
 
       String line = "home/kitchen/temperature 21.5\n";
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   ofMosquitto.toFile().length() >= 2L * line.length()
@@ -296,7 +292,7 @@ class FirstStepsTest {
 
   private static void awaitCount(Api api, String list, int count) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> api.get("/api/v1/" + list).is(200).get("items").size() == count);
   }
 

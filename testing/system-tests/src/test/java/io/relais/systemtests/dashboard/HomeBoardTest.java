@@ -47,7 +47,7 @@ class HomeBoardTest {
         relais
             .clients()
             .connected(MQTT_5)
-            .patience(ProcessCluster.PATIENCE)
+            .timeout(ProcessCluster.TIMEOUT)
             .subscribe("zigbee2mqtt/Hall lamp/set", 0);
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();

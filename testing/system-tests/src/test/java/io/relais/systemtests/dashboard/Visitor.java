@@ -29,7 +29,7 @@ final class Visitor implements AutoCloseable {
   private Visitor(InetSocketAddress at, Browser.NewContextOptions options) {
     base = "http://127.0.0.1:" + at.getPort();
     context = Chromium.browser().newContext(options.setBaseURL(base));
-    context.setDefaultTimeout(Chromium.PATIENCE_MILLIS);
+    context.setDefaultTimeout(Chromium.TIMEOUT_MILLIS);
     page = context.newPage();
     page.onPageError(error -> faults.add("error in the page: " + error));
     page.onConsoleMessage(

@@ -36,7 +36,7 @@ final class Chaos implements AutoCloseable {
   }
 
   /// How long a broker may take after its restart until everything has arrived.
-  static final Duration PATIENCE = Duration.ofSeconds(15);
+  static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final int LOAD_MILLIS_MAX = 1_200;
   private static final int MESSAGES_MAX = 1_500;
@@ -44,7 +44,7 @@ final class Chaos implements AutoCloseable {
 
   private final FaultyDisk disk;
   private final Random random;
-  private final Duration patience;
+  private final Duration timeout;
   private final History history = new History();
   private final Book book = new Book();
   private final Consumer watcher =
@@ -62,9 +62,9 @@ final class Chaos implements AutoCloseable {
   private int round;
   private String lastCut = "";
 
-  /// @param patience until what has not arrived counts as lost
-  Chaos(Path home, long seed, Duration patience) {
-    this.patience = patience;
+  /// @param timeout until what has not arrived counts as lost
+  Chaos(Path home, long seed, Duration timeout) {
+    this.timeout = timeout;
     disk = new FaultyDisk(home);
     random = new Random(seed);
     for (int i = 1; i <= 4; i++) {
@@ -300,8 +300,8 @@ final class Chaos implements AutoCloseable {
 
   private void verify() {
     InetSocketAddress to = address();
-    long until = System.nanoTime() + patience.toNanos();
-    if (round > 0 && !retained.verify(to, patience)) {
+    long until = System.nanoTime() + timeout.toNanos();
+    if (round > 0 && !retained.verify(to, timeout)) {
       history.violation("retained: cannot be read");
     }
     leavers.verify(to);
@@ -313,9 +313,9 @@ final class Chaos implements AutoCloseable {
     resumed("witness", witness.resume(to));
     producers.forEach(producer -> resumed(producer.id(), producer.resume(to)));
     for (Producer producer : producers) {
-      if (!producer.settle(patience)) {
+      if (!producer.settle(timeout)) {
         history.violation(
-            producer.id() + ": no ack within " + patience + " for " + producer.inFlight());
+            producer.id() + ": no ack within " + timeout + " for " + producer.inFlight());
       }
     }
     if (round == 0) {

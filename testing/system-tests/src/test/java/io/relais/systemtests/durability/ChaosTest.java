@@ -47,7 +47,7 @@ class ChaosTest {
   }
 
   private void rounds(int rounds, Crash... crashes) {
-    try (Chaos chaos = new Chaos(home, SEED, Chaos.PATIENCE)) {
+    try (Chaos chaos = new Chaos(home, SEED, Chaos.TIMEOUT)) {
       System.out.println(List.of(crashes) + ", seed " + SEED);
       chaos.begin();
       held(chaos);

@@ -49,7 +49,7 @@ final class ClusterChaos implements AutoCloseable {
 
   private final Nodes nodes;
   private final Random random;
-  private final Duration patience;
+  private final Duration timeout;
   private final History history = new History(true);
   private final Book book = new Book();
   private final Retained retained = new Retained(book, history);
@@ -66,10 +66,10 @@ final class ClusterChaos implements AutoCloseable {
   private volatile boolean over;
   private int round;
 
-  /// @param patience until what has not arrived counts as lost
-  ClusterChaos(Nodes nodes, long seed, Duration patience) {
+  /// @param timeout until what has not arrived counts as lost
+  ClusterChaos(Nodes nodes, long seed, Duration timeout) {
     this.nodes = nodes;
-    this.patience = patience;
+    this.timeout = timeout;
     random = new Random(seed);
     reachable.addAll(all());
     for (int i = 1; i <= 4; i++) {
@@ -313,12 +313,12 @@ final class ClusterChaos implements AutoCloseable {
   // Checks
 
   private void verify() {
-    long until = System.nanoTime() + patience.toNanos();
+    long until = System.nanoTime() + timeout.toNanos();
     if (round > 0) {
       achieve(
           "the retained messages cannot be read",
           until,
-          () -> retained.verify(any(random), patience.dividedBy(3)),
+          () -> retained.verify(any(random), timeout.dividedBy(3)),
           () -> {});
     }
     leavers.verify(any(random));
@@ -335,7 +335,7 @@ final class ClusterChaos implements AutoCloseable {
       achieve(
           producer.id() + " has messages that are not acknowledged",
           until,
-          () -> producer.settle(patience),
+          () -> producer.settle(timeout),
           () -> producer.resume(any(random)));
     }
     if (round == 0) {

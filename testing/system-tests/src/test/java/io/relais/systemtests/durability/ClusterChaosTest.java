@@ -61,14 +61,14 @@ class ClusterChaosTest {
   /// One round for each usual event, unless `relais.chaos.rounds` gives another number.
   ///
   /// @param variants follow only in longer runs, because `SimulationTest` plays them in every build
-  static void rounds(Start start, Duration patience, List<Event> usual, List<Event> variants)
+  static void rounds(Start start, Duration timeout, List<Event> usual, List<Event> variants)
       throws IOException {
     List<Event> events = Stream.concat(usual.stream(), variants.stream()).distinct().toList();
     int left = Integer.getInteger("relais.chaos.rounds", usual.size());
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
     for (long seed = SEED; left > 0 && System.nanoTime() < endNanos; seed++) {
       Nodes nodes = start.nodes(seed);
-      try (ClusterChaos chaos = new ClusterChaos(nodes, seed, patience)) {
+      try (ClusterChaos chaos = new ClusterChaos(nodes, seed, timeout)) {
         System.out.println(events + ", seed " + seed);
         chaos.begin();
         held(chaos, nodes, seed);

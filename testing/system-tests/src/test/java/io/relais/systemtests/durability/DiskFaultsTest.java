@@ -151,7 +151,7 @@ class DiskFaultsTest {
 
       // The ack is not out yet.
       publisher.expectNothingFor(Duration.ofMillis(50));
-      publisher.patience(END_MAX);
+      publisher.timeout(END_MAX);
       publisher.expectAck(PacketType.PUBACK, 7);
       disk.heal();
       assertThat(keeper.missing(System.nanoTime() + END_MAX.toNanos())).isEmpty();

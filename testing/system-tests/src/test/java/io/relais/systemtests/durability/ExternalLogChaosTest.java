@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// simulation plays their other faults, and so does this test if `relais.chaos.rounds` is set.
 @Tag("faults")
 class ExternalLogChaosTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Event[] FAULTS_OF_NODES = {
     Event.KILL_LEADER, Event.CUT_POWER_OF_ALL, Event.GIVE_UP, Event.KILL_TWO, Event.CUT_OFF
   };
@@ -65,7 +65,7 @@ class ExternalLogChaosTest {
           "topic",
           () -> {
             await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> partition(admin).isr().size() == 3);
             restart(brokers.get(partition(admin).leader().id() - 1));
@@ -79,7 +79,7 @@ class ExternalLogChaosTest {
   private static void a_topic_with_one_replica_does_not_count_as_replicated(Admin admin, String url)
       throws Exception {
     admin.createTopics(List.of(new NewTopic("single", 1, (short) 1))).all().get();
-    var access = new ConnectionKeys(url, null, null, null, null, null, null, false, PATIENCE);
+    var access = new ConnectionKeys(url, null, null, null, null, null, null, false, TIMEOUT);
     var log =
         new KafkaLog(
             new Kafka(access, new KafkaKeys(Kafka.Sasl.PLAIN, null, null, null, null)),
@@ -87,7 +87,7 @@ class ExternalLogChaosTest {
             3);
 
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () ->
                 assertThatThrownBy(() -> log.connect(0).close())
@@ -112,7 +112,7 @@ class ExternalLogChaosTest {
                 "cluster.log.topic=usual");
         var clients = new Clients(node)) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(node.output()).contains("--add-config " + advice));
       List<AlterConfigOp> changes =
           Stream.of(advice.split(",", -1))
@@ -128,7 +128,7 @@ class ExternalLogChaosTest {
           .get();
       node.process().awaitReady();
 
-      MqttSocket client = clients.connected(MQTT_5).patience(PATIENCE);
+      MqttSocket client = clients.connected(MQTT_5).timeout(TIMEOUT);
       client.send(new Packet.Publish(false, 1, true, "t", 1, level("?"), new byte[1]));
       assertThat(client.expect(Packet.Puback.class).properties()).isEqualTo(level("replicated"));
     }
@@ -191,7 +191,7 @@ class ExternalLogChaosTest {
           all.add("cluster.log.%s=%s".formatted(key, name));
           return new ProcessNodes(folder(name), all, restartLog);
         },
-        PATIENCE,
+        TIMEOUT,
         events,
         List.of(FAULTS_OF_NODES));
   }

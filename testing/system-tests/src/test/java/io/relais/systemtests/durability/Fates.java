@@ -60,7 +60,7 @@ final class Fates {
           qos == 2 ? 1 : Integer.MAX_VALUE,
           before + TimeUnit.SECONDS.toNanos(seconds),
           // Acknowledged maybe only after the restart, which is when its time begins.
-          Duration.ofSeconds(seconds).plus(Chaos.PATIENCE));
+          Duration.ofSeconds(seconds).plus(Chaos.TIMEOUT));
     }
     return sent;
   }

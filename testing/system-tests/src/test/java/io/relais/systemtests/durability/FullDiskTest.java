@@ -38,7 +38,7 @@ class FullDiskTest {
 
   private static final int MESSAGES_MAX = 1_000;
   private static final int REFUSED_WHEN_FULL = 10;
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir private Path home;
   private Path full;
@@ -64,7 +64,7 @@ class FullDiskTest {
   void unmount() throws Exception {
     if (broker != null) {
       broker.process().kill();
-      broker.process().awaitEnd(PATIENCE);
+      broker.process().awaitEnd(TIMEOUT);
       broker.close();
     }
     if (full != null) {
@@ -90,7 +90,7 @@ class FullDiskTest {
     int kept = 0;
     ReasonCode reason = ReasonCode.SUCCESS;
     try (MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_5)) {
-      publisher.patience(PATIENCE);
+      publisher.timeout(TIMEOUT);
       publisher.connect("publisher");
       int refusedInARow = 0;
       while (kept < MESSAGES_MAX && refusedInARow < REFUSED_WHEN_FULL) {
@@ -117,11 +117,11 @@ class FullDiskTest {
     try (MqttSocket older = new MqttSocket("O", broker.link(), MQTT_3_1_1)) {
       older.connect("older");
       older.send(publish(1, 1));
-      older.expectClosed(PATIENCE);
+      older.expectClosed(TIMEOUT);
     }
 
     try (MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5)) {
-      keeper.patience(PATIENCE);
+      keeper.timeout(TIMEOUT);
       assertThat(keeper.connect("keeper", Connecting::persistent).sessionPresent()).isTrue();
       for (int i = 0; i < kept; i++) {
         assertThat(keeper.receive().payload()).hasSize(KIBIBYTES_64.length);
@@ -153,12 +153,12 @@ class FullDiskTest {
     int id = publisher.nextPacketId();
     publisher.send(publish(qos, id));
     if (qos == 1) {
-      return publisher.expect(Packet.Puback.class, PATIENCE).reason();
+      return publisher.expect(Packet.Puback.class, TIMEOUT).reason();
     }
-    ReasonCode reason = publisher.expect(Packet.Pubrec.class, PATIENCE).reason();
+    ReasonCode reason = publisher.expect(Packet.Pubrec.class, TIMEOUT).reason();
     if (!reason.isError()) {
       publisher.sendPubrel(id);
-      publisher.expect(Packet.Pubcomp.class, PATIENCE);
+      publisher.expect(Packet.Pubcomp.class, TIMEOUT);
     }
     return reason;
   }

@@ -53,7 +53,7 @@ final class Retained {
   /// a later one that was sent.
   ///
   /// @return false if they could not all be read
-  boolean verify(InetSocketAddress to, Duration patience) {
+  boolean verify(InetSocketAddress to, Duration timeout) {
     Map<String, byte[]> found = new HashMap<>();
     CountDownLatch fence = new CountDownLatch(1);
     Endpoint reader =
@@ -77,7 +77,7 @@ final class Retained {
           reader.connect(new Connecting(ProtocolVersion.MQTT_5, "reader")) != null
               && reader.ask(subscribe(1, "r/#")) != null
               && reader.ask(subscribe(2, FENCE)) != null
-              && fence.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+              && fence.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       complete = false;

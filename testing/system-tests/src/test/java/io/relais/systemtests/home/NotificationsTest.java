@@ -67,7 +67,7 @@ class NotificationsTest {
 
   private JsonNode alarm() {
     return await()
-        .atMost(ProcessCluster.PATIENCE)
+        .atMost(ProcessCluster.TIMEOUT)
         .until(() -> api.get("/api/v1/alarms").content().findParent("watch"), Objects::nonNull);
   }
 
@@ -139,7 +139,7 @@ class NotificationsTest {
   @Test
   void a_topic_gets_the_alarms_about_relais_too() {
     MqttSocket reader =
-        relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE).subscribe("alarms", 1);
+        relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT).subscribe("alarms", 1);
     watch("freezer", "{'type': 'mqtt', 'to': 'alarms', 'nodeAlarms': true}");
 
     relais.clients().connected(MQTT_5).publish("a\r", "1", 1);
@@ -253,7 +253,7 @@ class NotificationsTest {
                   api.post(
                       "/api/v1/channels/phone/test",
                       json("{'type': 'ntfy', 'url': 'https://ntfy.invalid', 'to': 'home'}")));
-      proxy.setSoTimeout((int) ProcessCluster.PATIENCE.toMillis());
+      proxy.setSoTimeout((int) ProcessCluster.TIMEOUT.toMillis());
       try (Socket client = proxy.accept()) {
         assertThat(client.getInputStream().readNBytes(7)).asString(UTF_8).isEqualTo("CONNECT");
         client

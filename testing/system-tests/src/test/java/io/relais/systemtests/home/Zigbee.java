@@ -22,7 +22,7 @@ public final class Zigbee {
 
   /// Publishes states before their configs, as the real one does.
   public static MqttSocket start(EmbeddedRelais relais) throws IOException {
-    MqttSocket gateway = relais.clients().open(MQTT_5).patience(ProcessCluster.PATIENCE);
+    MqttSocket gateway = relais.clients().open(MQTT_5).timeout(ProcessCluster.TIMEOUT);
     gateway.connect("mqttjs_8f3a1c2e");
     gateway.publishRetained("zigbee2mqtt/bridge/state", json("{'state': 'online'}"), 1);
     Map.of(

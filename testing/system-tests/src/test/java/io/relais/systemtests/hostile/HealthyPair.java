@@ -33,8 +33,8 @@ final class HealthyPair implements AutoCloseable {
     String topic = "healthy/" + System.nanoTime();
     try (MqttSocket publisher = new MqttSocket("P", broker.link(), ProtocolVersion.MQTT_3_1_1);
         MqttSocket subscriber = new MqttSocket("S", broker.link(), ProtocolVersion.MQTT_5)) {
-      publisher.patience(LATENCY_MAX);
-      subscriber.patience(LATENCY_MAX);
+      publisher.timeout(LATENCY_MAX);
+      subscriber.timeout(LATENCY_MAX);
       publisher.connect(topic + "/p");
       subscriber.connect(topic + "/s");
       subscriber.subscribe(topic, 1);

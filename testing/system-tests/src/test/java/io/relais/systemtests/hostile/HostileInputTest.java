@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class HostileInputTest {
   private static final int HELD_MEBIBYTES_MAX = 64;
-  private static final int PATIENCE_MILLIS = 10_000;
+  private static final int TIMEOUT_MILLIS = 10_000;
   private static final byte[] KIBIBYTES_100 = new byte[100 * 1024];
 
   @TempDir private static Path directory;
@@ -325,7 +325,7 @@ class HostileInputTest {
               MQTT_5));
       try (MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_3_1_1)) {
         publisher.connect("loud" + qos);
-        publisher.patience(Duration.ofSeconds(10));
+        publisher.timeout(Duration.ofSeconds(10));
         Packet.Publish message =
             new Packet.Publish(false, qos, false, topic, qos, Properties.NONE, KIBIBYTES_100);
         for (int i = 0; i < 1_024; i++) {
@@ -362,7 +362,7 @@ class HostileInputTest {
     byte[] large = new byte[1_000_000];
     try (MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_3_1_1)) {
       publisher.connect("louder");
-      publisher.patience(Duration.ofSeconds(10));
+      publisher.timeout(Duration.ofSeconds(10));
       for (int i = 0; i < many; i++) {
         publisher.send(new Packet.Publish(false, 0, false, "deaf/" + i, 0, Properties.NONE, large));
       }
@@ -461,7 +461,7 @@ class HostileInputTest {
   @Test
   void ten_thousand_filters_in_one_subscribe_and_twenty_thousand_in_all_are_granted() {
     try (MqttSocket socket = new MqttSocket("A", broker.link(), MQTT_3_1_1)) {
-      socket.patience(Duration.ofSeconds(10));
+      socket.timeout(Duration.ofSeconds(10));
       socket.connect("collector");
       for (int half = 0; half < 2; half++) {
         List<Packet.Subscription> filters = new ArrayList<>();
@@ -500,9 +500,9 @@ class HostileInputTest {
     Socket socket = new Socket();
     opened.add(socket);
     socket.setReceiveBufferSize(16 * 1024);
-    socket.connect(to, PATIENCE_MILLIS);
+    socket.connect(to, TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     return socket;
   }
 
@@ -555,7 +555,7 @@ class HostileInputTest {
     } catch (java.util.concurrent.TimeoutException e) {
       socket.setSoLinger(true, 0);
       socket.close();
-      sending.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      sending.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -39,11 +39,7 @@ class InfluxClientsTest {
 
   @BeforeEach
   void storePoints() {
-    relais
-        .clients()
-        .connected(MQTT_5)
-        .patience(ProcessCluster.PATIENCE)
-        .publish("plant", POINTS, 1);
+    relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT).publish("plant", POINTS, 1);
     soon(this::assertHistoryHasThePoints);
   }
 

@@ -113,7 +113,7 @@ class InfluxOracleTest {
 
   private Endpoint loadRelais(EmbeddedRelais relais, String[] settings) {
     Api api = Api.ready(relais);
-    MqttSocket client = relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+    MqttSocket client = relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
     for (Measurement measurement : SamplePoints.MEASUREMENTS) {
       batches(measurement).forEach(batch -> client.publish(measurement.name(), batch, 1));
       String count = "SELECT count(*) FROM \"" + measurement.name() + "\"";

@@ -123,11 +123,11 @@ class CloudGroupTest {
     try (ServerProcess first = shell.begin("install", "--yes", "--package", hollow)) {
       Shell.awaitOutput(first, "held");
       ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
-      first.awaitEnd(Shell.PATIENCE);
+      first.awaitEnd(Shell.TIMEOUT);
       try (ServerProcess second = shell.begin("install", "--yes", "--package", hollow)) {
         Shell.awaitOutput(second, "An earlier run of Terraform has not finished");
         Files.createFile(home.resolve("go"));
-        second.awaitEnd(Shell.PATIENCE);
+        second.awaitEnd(Shell.TIMEOUT);
         // This package gets no further. Only the next machine is worth an installation.
         assertThat(second.output())
             .contains("lyon-1: wait for the machine", "the package does not run on this host")
@@ -168,7 +168,7 @@ class CloudGroupTest {
     host.boot();
 
     await()
-        .atMost(Shell.PATIENCE)
+        .atMost(Shell.TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .until(() -> host.run("systemctl is-active relais || true").equals("active"));
     assertThat(shell.works("apply", "--yes")).doesNotContain("start");

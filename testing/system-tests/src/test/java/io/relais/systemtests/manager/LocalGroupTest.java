@@ -77,7 +77,7 @@ class LocalGroupTest {
       Commands.run("sh", "-c", "kill -STOP " + first.pid());
       assertThat(shell.ends(3, "stop")).contains("process " + first.pid());
       Commands.run("sh", "-c", "kill -TERM $0; kill -CONT $0", "" + first.pid());
-      first.awaitEnd(Shell.PATIENCE);
+      first.awaitEnd(Shell.TIMEOUT);
       assertThat(first.output())
           .contains("Interrupted", "To continue, run: relais manager install --group lyon");
     }

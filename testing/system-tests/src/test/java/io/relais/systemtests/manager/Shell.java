@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /// Runs `relais manager` for the group `lyon`, as a user without a terminal does.
 final class Shell implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofMinutes(6);
+  static final Duration TIMEOUT = Duration.ofMinutes(6);
 
   /// For a group whose nodes share the processors of this machine, and end soon.
   static final String QUICK = "jvm-options: " + Packages.QUICK_JVM_OPTIONS + "\n";
@@ -78,7 +78,7 @@ final class Shell implements AutoCloseable {
         close();
         program = new WarmProgram(home, environment, null);
       }
-      WarmProgram.Ended ended = program.run(words(command, arguments), PATIENCE);
+      WarmProgram.Ended ended = program.run(words(command, arguments), TIMEOUT);
       System.out.printf(
           "%s took %d ms:%n%s%n",
           command, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), ended.output());
@@ -98,7 +98,7 @@ final class Shell implements AutoCloseable {
   }
 
   static void awaitOutput(ServerProcess manager, String words) {
-    await().atMost(PATIENCE).until(() -> manager.output().contains(words) || !manager.isAlive());
+    await().atMost(TIMEOUT).until(() -> manager.output().contains(words) || !manager.isAlive());
     assertThat(manager.output()).contains(words);
   }
 
@@ -133,7 +133,7 @@ final class Shell implements AutoCloseable {
                   new InetSocketAddress(
                       address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))),
               MQTT_5)
-          .patience(Duration.ofSeconds(30));
+          .timeout(Duration.ofSeconds(30));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -120,10 +120,10 @@ class SshGroupTest {
     b.run("umount /opt");
     try (ServerProcess cutOff = shell.begin("install")) {
       await()
-          .atMost(Shell.PATIENCE)
+          .atMost(Shell.TIMEOUT)
           .until(() -> !b.run("find /opt -mindepth 3 -print -quit").isEmpty());
       cutOff.kill();
-      cutOff.awaitEnd(Shell.PATIENCE);
+      cutOff.awaitEnd(Shell.TIMEOUT);
     }
   }
 

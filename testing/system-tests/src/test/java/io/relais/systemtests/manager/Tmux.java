@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /// `relais manager` in a terminal of 80x24, with a tmux server of its own.
 final class Tmux implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /// Outlives Ctrl-C, and then says how the manager has left the terminal.
   private static final String SCRIPT =
@@ -67,7 +67,7 @@ final class Tmux implements AutoCloseable {
   String until(Consumer<String> check) {
     var screen = new AtomicReference<>("");
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(150))
         .untilAsserted(
             () -> {

@@ -84,7 +84,7 @@ class ClientHabitsTest {
         mourner.expectNothingFor(Duration.ofMillis(100));
       }
 
-      assertThat(mourner.patience(Duration.ofSeconds(30)).receive().topic()).isEqualTo("will");
+      assertThat(mourner.timeout(Duration.ofSeconds(30)).receive().topic()).isEqualTo("will");
     }
   }
 
@@ -325,11 +325,11 @@ class ClientHabitsTest {
             "bridges.up.topics.0.filter=#",
             "bridges.up.state-topic=" + topic)) {
       MqttSocket here =
-          near.clients().connected(MQTT_5).patience(Duration.ofSeconds(30)).subscribe(topic, 0);
+          near.clients().connected(MQTT_5).timeout(Duration.ofSeconds(30)).subscribe(topic, 0);
       MqttSocket there =
           far.clients()
               .connected(MQTT_5)
-              .patience(Duration.ofSeconds(30))
+              .timeout(Duration.ofSeconds(30))
               .subscribe("$SYS/broker/connection/#", 0);
 
       awaitState(here, "1");

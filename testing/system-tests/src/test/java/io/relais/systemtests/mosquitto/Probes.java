@@ -108,7 +108,7 @@ final class Probes implements AutoCloseable {
   private void connect(String id, Way way, UnaryOperator<Connecting> how) {
     MqttSocket client;
     try {
-      client = new MqttSocket(id, way.open(), MQTT_5).patience(Duration.ofSeconds(30));
+      client = new MqttSocket(id, way.open(), MQTT_5).timeout(Duration.ofSeconds(30));
     } catch (IOException refused) {
       return; // the list will lack this client
     }

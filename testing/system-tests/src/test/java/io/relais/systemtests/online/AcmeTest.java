@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Certificates from a real ACME server.
 @Tag("servers")
 class AcmeTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration USUAL_LIFE = Duration.ofDays(90);
   private static final String DOMAIN = "mqtt.example.com";
 
@@ -67,7 +67,7 @@ class AcmeTest {
   private static X509Certificate awaited(
       Pebble pebble, InetSocketAddress at, String name, X509Certificate... old) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsInstanceOf(IOException.class)
         .until(() -> shown(pebble, at, name), now -> !List.of(old).contains(now));
@@ -76,7 +76,7 @@ class AcmeTest {
   private static String dashboard(Pebble pebble, EmbeddedRelais relais) throws IOException {
     var sockets = new ClientTls(pebble.root(), null, null).context().getSocketFactory();
     try (Socket socket = sockets.createSocket(relais.api().getAddress(), relais.api().getPort())) {
-      socket.setSoTimeout((int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
       socket
           .getOutputStream()
           .write("GET / HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
@@ -86,7 +86,7 @@ class AcmeTest {
 
   private static String alarm(Api api) {
     return await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> api.get("/api/v1/alarms").body(), body -> body.contains("acme-failing"));
   }
 
@@ -135,12 +135,12 @@ class AcmeTest {
         relais.restart(settings);
         X509Certificate first = awaited(pebble, relais.listener(0), DOMAIN);
         assertThat(pebble.issued()).isOne();
-        await().atMost(PATIENCE).until(() -> !proxy.askedAbout.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !proxy.askedAbout.isEmpty());
 
         proxy.revokesOne.set(true);
         api.on(relais).post("/api/v1/acme/renew", "").is(200);
 
-        await().atMost(PATIENCE).until(() -> proxy.askedAbout.size() == 3);
+        await().atMost(TIMEOUT).until(() -> proxy.askedAbout.size() == 3);
         assertThat(pebble.issued()).isEqualTo(3);
         assertThat(proxy.replaced).isEqualTo(proxy.askedAbout.subList(0, 2));
         assertThat(awaited(pebble, relais.listener(0), DOMAIN, first).getPublicKey())
@@ -219,7 +219,7 @@ class AcmeTest {
 
         Api restarted = api.on(relais);
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .failFast(() -> restarted.get("/api/v1/alarms").body().contains("acme-failing"))
             .until(() -> pebble.issued() == 2);
         awaited(pebble, relais.listener(0), DOMAIN, first);
@@ -245,7 +245,7 @@ class AcmeTest {
       awaited(pebble, relais.listener(0), DOMAIN);
       Api again = api.on(relais);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> !again.get("/api/v1/alarms").body().contains("acme-failing"));
     }
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `relais store reset-password`, as its own process.
 @Tag("tools")
 class ResetPasswordTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private Path folder;
 
@@ -29,7 +29,7 @@ class ResetPasswordTest {
         new ArrayList<>(
             RelaisProcess.command(List.of(), "store", "reset-password", data.toString()));
     command.addAll(List.of(options));
-    return Tool.run(command, folder, new byte[0], PATIENCE);
+    return Tool.run(command, folder, new byte[0], TIMEOUT);
   }
 
   private static String passwordIn(Tool.Outcome outcome) {
@@ -42,12 +42,12 @@ class ResetPasswordTest {
     try (var cluster = new LoopbackCluster(folder)) {
       Api old = cluster.api("n1");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> old.post("/api/v1/session", Api.signIn("admin", "a guess")).status() == 429);
 
       String password = passwordIn(run(folder.resolve("n3")));
 
-      await().atMost(PATIENCE).until(() -> old.get("/api/v1/session").status() == 401);
+      await().atMost(TIMEOUT).until(() -> old.get("/api/v1/session").status() == 401);
       Api again = Api.ready(cluster.node("n1"), password);
       old.post("/api/v1/session", Api.signIn("admin", Api.PASSWORD)).is(401);
       await()
@@ -62,7 +62,7 @@ class ResetPasswordTest {
       again.put("/api/v1/accounts/admin", Api.json("{'password': 'a later one'}")).is(204);
       cluster.start("n3");
 
-      await().atMost(PATIENCE).until(() -> Files.exists(folder.resolve("n3/password-refused")));
+      await().atMost(TIMEOUT).until(() -> Files.exists(folder.resolve("n3/password-refused")));
       Api.ready(cluster.node("n3"), "a later one");
     }
   }

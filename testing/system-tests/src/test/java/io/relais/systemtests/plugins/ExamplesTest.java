@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("tools")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExamplesTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String JDK =
       System.getenv().getOrDefault("JAVA_21_HOME", System.getProperty("java.home"));
   private static final String JAVA = JDK + "/bin/java";
@@ -87,7 +87,7 @@ class ExamplesTest {
   }
 
   private static String run(Path folder, String... command) {
-    Tool.Outcome outcome = Tool.run(List.of(command), folder, new byte[0], PATIENCE);
+    Tool.Outcome outcome = Tool.run(List.of(command), folder, new byte[0], TIMEOUT);
     assertThat(outcome.exitCode()).as(outcome.output()).isZero();
     return outcome.output();
   }
@@ -175,7 +175,7 @@ class ExamplesTest {
 
       assertThat(client.sendPublish("sensors/a", "warm", 1, 9).expect(Packet.Puback.class).reason())
           .isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(file).hasContent("room;21.5"));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(file).hasContent("room;21.5"));
     }
   }
 

@@ -34,7 +34,7 @@ import tools.jackson.databind.JsonNode;
 
 /// A jar in the folder of the key `plugins`.
 class PluginsTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static EmbeddedRelais start(String... settings) throws IOException {
     return EmbeddedRelais.start(
@@ -79,7 +79,7 @@ class PluginsTest {
           .contains("does not apply to Lines in a file");
       set.apply("'prefix': '#'").is(200);
 
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(file).hasContent("#k=21.5"));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertThat(file).hasContent("#k=21.5"));
       assertThat(api.get("/api/v1/sinks").body()).contains(json("'type':'lines'"));
       JsonNode plugin = odd(api);
       assertThat(plugin.path("version").asString()).isEqualTo("1.0");
@@ -132,7 +132,7 @@ class PluginsTest {
     try (EmbeddedRelais relais = start("interceptors.moody={}", "limits.plugin-timeout=3s");
         Api api = Api.ready(relais)) {
       MqttSocket reader = relais.clients().connected(MQTT_5).subscribe("t", 1);
-      MqttSocket client = relais.clients().connected(MQTT_5).patience(PATIENCE);
+      MqttSocket client = relais.clients().connected(MQTT_5).timeout(TIMEOUT);
 
       for (String hidden :
           List.of(
@@ -143,7 +143,7 @@ class PluginsTest {
         relais
             .clients()
             .connected(MQTT_5)
-            .patience(PATIENCE)
+            .timeout(TIMEOUT)
             .sendPublish("t", hidden, 1, 1)
             .expectRefused(ReasonCode.SERVER_BUSY);
       }
@@ -159,7 +159,7 @@ class PluginsTest {
               "relais_plugin_failures_total{plugin=\"odd\"} 3.0",
               "relais_plugin_timeouts_total{plugin=\"odd\"} 1.0");
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> assertThat(api.get("/api/v1/alarms").body()).contains("plugin-failing"));
     }
@@ -209,7 +209,7 @@ class PluginsTest {
       cluster.start("n1", "n2", "n3");
 
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () ->
                   assertThat(cluster.api("n1").get("/api/v1/alarms").body())

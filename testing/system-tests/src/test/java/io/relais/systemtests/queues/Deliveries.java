@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 
 /// What the members of one group received, by the number that each message has for a payload.
 ///
-/// Owner: guarded by itself. Limits: a wait lasts [#PATIENCE_SECONDS] after the last thing that
+/// Owner: guarded by itself. Limits: a wait lasts [#TIMEOUT_SECONDS] after the last thing that
 /// came.
 final class Deliveries {
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   /// @param by the connection that it came on
   private record Delivery(Member.Connection by, int qos) {}
@@ -37,7 +37,7 @@ final class Deliveries {
   synchronized void await(int count) throws InterruptedException {
     lastNanos = System.nanoTime();
     while (byNumber.size() < count) {
-      long left = lastNanos + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS) - System.nanoTime();
+      long left = lastNanos + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS) - System.nanoTime();
       assertThat(left)
           .as("%d of %d messages came, then nothing for a while", byNumber.size(), count)
           .isPositive();

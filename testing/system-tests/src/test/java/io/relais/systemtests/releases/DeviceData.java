@@ -2,7 +2,7 @@ package io.relais.systemtests.releases;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +27,7 @@ final class DeviceData {
   static void write(Api api, Clients clients) {
     api.put("/api/v1/discovery/ignored", json("{'patterns': ['Toyota-*']}")).is(204);
     api.put("/api/v1/discovery/history", json("{'filters': ['garden/#']}")).is(204);
-    MqttSocket gateway = clients.connected(MQTT_5).patience(PATIENCE);
+    MqttSocket gateway = clients.connected(MQTT_5).timeout(TIMEOUT);
     announce(
         gateway,
         "heater",
@@ -58,7 +58,7 @@ final class DeviceData {
     eventually(() -> assertThat(entity(api, SHED, "soil").hasNonNull("history")).isTrue());
 
     // The command needs no second confirmation.
-    MqttSocket device = clients.connected(MQTT_5).patience(PATIENCE).subscribe("heater/set", 0);
+    MqttSocket device = clients.connected(MQTT_5).timeout(TIMEOUT).subscribe("heater/set", 0);
     switchOn(api, "");
     assertThat(MqttSocket.text(device.receive())).isEqualTo("ON");
 
@@ -99,6 +99,6 @@ final class DeviceData {
   }
 
   private static void eventually(ThrowingRunnable assertion) {
-    await().pollInSameThread().pollDelay(Duration.ZERO).atMost(PATIENCE).untilAsserted(assertion);
+    await().pollInSameThread().pollDelay(Duration.ZERO).atMost(TIMEOUT).untilAsserted(assertion);
   }
 }

@@ -54,7 +54,7 @@ final class MetricFacts {
     try {
       return await()
           .pollDelay(Duration.ZERO)
-          .atMost(ProbedNode.PATIENCE)
+          .atMost(ProbedNode.TIMEOUT)
           .until(() -> of(api), MetricFacts::isComplete);
     } catch (ConditionTimeoutException missing) {
       return of(api);

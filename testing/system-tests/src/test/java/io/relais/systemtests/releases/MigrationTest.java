@@ -1,6 +1,6 @@
 package io.relais.systemtests.releases;
 
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -59,7 +59,7 @@ class MigrationTest {
     int passes = random.nextInt(STEP);
     IntConsumer fill = writes -> disk.failWrites(FaultyDisk.Fault.ENOSPC, writes);
     for (ServerProcess node; (node = interrupted(fill, passes)) != null; passes += STEP) {
-      assertThat(node.awaitEnd(PATIENCE)).isEqualTo(1);
+      assertThat(node.awaitEnd(TIMEOUT)).isEqualTo(1);
       assertThat(node.output()).contains(disk.watched().toString(), "No space left on device");
 
       finishes();
@@ -99,7 +99,7 @@ class MigrationTest {
     Map<Path, String> before = Contents.files(data);
 
     try (RelaisProcess node = launch()) {
-      assertThat(node.process().awaitEnd(PATIENCE)).isEqualTo(1);
+      assertThat(node.process().awaitEnd(TIMEOUT)).isEqualTo(1);
       assertThat(node.output()).contains("The store is damaged", sorted.getFileName().toString());
     }
     assertThat(Contents.files(data)).isEqualTo(before);
@@ -118,10 +118,10 @@ class MigrationTest {
       ServerProcess process = node.process();
       await()
           .pollInterval(Duration.ofMillis(10))
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> !process.isAlive() || process.output().contains("Relais is ready"));
       process.kill();
-      process.awaitEnd(PATIENCE);
+      process.awaitEnd(TIMEOUT);
       assertThat(disk.violations()).as(process.output()).isZero();
       boolean isOver =
           Files.readString(data.resolve("format")).contains("format " + DataDirectory.FORMAT);

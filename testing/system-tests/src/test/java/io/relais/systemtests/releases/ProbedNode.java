@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the test's thread.
 final class ProbedNode implements AutoCloseable {
   /// How long to wait for something before it counts as missing.
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /// The name of the alarm of [#raiseAlarm].
   static final String ALARM = "certificate-expires";
@@ -140,7 +140,7 @@ final class ProbedNode implements AutoCloseable {
   private MqttSocket connect(int listenerPort, String clientId, UnaryOperator<Connecting> how)
       throws IOException {
     Link link = Link.tcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), listenerPort));
-    MqttSocket client = new MqttSocket(clientId, link, ProtocolVersion.MQTT_5).patience(PATIENCE);
+    MqttSocket client = new MqttSocket(clientId, link, ProtocolVersion.MQTT_5).timeout(TIMEOUT);
     clients.add(client);
     client.connect(clientId, how);
     return client;

@@ -2,7 +2,7 @@ package io.relais.systemtests.releases;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
@@ -222,7 +222,7 @@ class SampleWriter {
   /// The recorded usage of the tenants must not count a connection that is closing.
   private void awaitTenantsOffline() {
     await("no tenant has a connection")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 cluster
@@ -236,7 +236,7 @@ class SampleWriter {
 
   private void awaitAnswer(String node, String path, String words) {
     await(path + " has " + words)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> cluster.api(node).get("/api/v1" + path).body().contains(words));
   }
 

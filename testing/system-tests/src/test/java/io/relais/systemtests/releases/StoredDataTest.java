@@ -1,7 +1,7 @@
 package io.relais.systemtests.releases;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.cluster.ProcessCluster.PATIENCE;
+import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -156,7 +156,7 @@ class StoredDataTest {
   private static void answersAsRecorded(Api api, String path, JsonNode then) {
     await()
         .pollDelay(Duration.ZERO)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> assertContains(api.whole("/api/v1" + path).content(), then, path));
   }
 

@@ -124,7 +124,7 @@ final class TopicFacts {
 
   /// Notes all messages until one with this topic has come.
   private void watch(MqttSocket watcher, String last) {
-    Instant end = Instant.now().plus(ProbedNode.PATIENCE);
+    Instant end = Instant.now().plus(ProbedNode.TIMEOUT);
     while (!facts.contains("topic " + last) && Instant.now().isBefore(end)) {
       Optional<Packet.Publish> message = next(watcher);
       if (message.isEmpty()) {

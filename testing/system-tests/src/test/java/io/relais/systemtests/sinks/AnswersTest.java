@@ -78,7 +78,7 @@ class AnswersTest {
             }
           }
         });
-    opened.add(new Writing(destination(kind, server.getAddress().getPort(), Writing.PATIENCE)));
+    opened.add(new Writing(destination(kind, server.getAddress().getPort(), Writing.TIMEOUT)));
     return opened.getLast();
   }
 
@@ -247,7 +247,7 @@ class AnswersTest {
           }
         });
 
-    assertThatThrownBy(destination("http", server.getAddress().getPort(), Writing.PATIENCE)::test)
+    assertThatThrownBy(destination("http", server.getAddress().getPort(), Writing.TIMEOUT)::test)
         .hasMessageContaining("answered 500");
   }
 

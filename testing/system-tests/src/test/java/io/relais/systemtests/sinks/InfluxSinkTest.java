@@ -49,7 +49,7 @@ class InfluxSinkTest {
 
   private static Sink.Settings destination(String database, String user, String password) {
     return Writing.configured(
-        Writing.PATIENCE,
+        Writing.TIMEOUT,
         "type=influxdb",
         "url=" + influx.url(),
         "database=" + database,
@@ -233,7 +233,7 @@ class InfluxSinkTest {
         "CREATE DATABASE telegraf; CREATE RETENTION POLICY long ON telegraf DURATION INF REPLICATION 1");
     Sink.Settings settings =
         Writing.configured(
-            Writing.PATIENCE,
+            Writing.TIMEOUT,
             "type=influxdb",
             "url=" + influx.url(),
             "database=telegraf",

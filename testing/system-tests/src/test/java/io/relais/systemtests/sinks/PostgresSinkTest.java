@@ -59,7 +59,7 @@ class PostgresSinkTest {
             "username=" + PostgresProcess.USER,
             "password=" + password);
     return Writing.configured(
-        Writing.PATIENCE, Stream.concat(keys, Stream.of(more)).toArray(String[]::new));
+        Writing.TIMEOUT, Stream.concat(keys, Stream.of(more)).toArray(String[]::new));
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /// Writes batches to a sink, and remembers what it rejects.
 final class Writing implements AutoCloseable {
   static final long TIME = 1_750_000_000_000_000_000L;
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Sink sink;
   int rejected;

@@ -22,7 +22,7 @@ public final class Asking {
   private Asking() {}
 
   public static void soon(ThrowingRunnable assertion) {
-    await().pollInSameThread().atMost(ProcessCluster.PATIENCE).untilAsserted(assertion);
+    await().pollInSameThread().atMost(ProcessCluster.TIMEOUT).untilAsserted(assertion);
   }
 
   /// The rows as JSON, with single quotation marks.
@@ -55,7 +55,7 @@ public final class Asking {
     return await()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(20))
-        .atMost(ProcessCluster.PATIENCE)
+        .atMost(ProcessCluster.TIMEOUT)
         .until(
             () ->
                 api.get("/api/v1/rules")

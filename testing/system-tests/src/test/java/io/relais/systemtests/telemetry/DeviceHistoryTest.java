@@ -54,7 +54,7 @@ class DeviceHistoryTest {
       @TempDir Path data) {
     try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);
         Api api = Api.ready(relais)) {
-      MqttSocket gateway = relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+      MqttSocket gateway = relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
       IntStream.range(0, DEVICES).forEach(i -> announce(gateway, i, "z/" + i, "air", "lux"));
       soon(
           () ->
@@ -86,7 +86,7 @@ class DeviceHistoryTest {
     try (var relais = EmbeddedRelais.start("store=disk", "data=" + data);
         Api api = Api.ready(relais, Api.PASSWORD)) {
       assertThat(sql(api, "SELECT sum(air), sum(lux) FROM d109")).isEqualTo("[[109.0,109.0]]");
-      MqttSocket gateway = relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+      MqttSocket gateway = relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
       for (String base : List.of("z/1", "z/hall")) {
         announce(gateway, 1, base, "air", "lux", "uv");
         soon(

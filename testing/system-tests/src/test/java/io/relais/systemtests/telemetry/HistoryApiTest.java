@@ -34,7 +34,7 @@ class HistoryApiTest {
   private Api api = Api.ready(relais);
 
   private MqttSocket client() {
-    return relais.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+    return relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
   }
 
   private JsonNode get(String path) {

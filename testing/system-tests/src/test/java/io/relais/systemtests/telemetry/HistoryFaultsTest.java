@@ -161,7 +161,7 @@ class HistoryFaultsTest {
                   .is(200));
       String leader =
           await()
-              .atMost(ProcessCluster.PATIENCE)
+              .atMost(ProcessCluster.TIMEOUT)
               .until(
                   () ->
                       nodes.status("n1", "role").entrySet().stream()

@@ -49,7 +49,7 @@ class HomeHistoryTest {
   @TempDir Path folder;
 
   private final MqttSocket device =
-      RELAIS.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+      RELAIS.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
 
   private static Api.Answer upload(String query, String file) {
     return API.post("/api/v1/history/import?measurement=" + query, file);

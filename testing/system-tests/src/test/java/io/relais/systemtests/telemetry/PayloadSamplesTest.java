@@ -71,7 +71,7 @@ class PayloadSamplesTest {
   private static int rules;
 
   private final MqttSocket device =
-      RELAIS.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+      RELAIS.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
 
   static Stream<Named<JsonNode>> samples() throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/payloads.jsonl")).stream()

@@ -34,9 +34,9 @@ class RepublishTest {
   @AutoClose private static final Api API = Api.ready(RELAIS.api());
 
   private final MqttSocket device =
-      RELAIS.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+      RELAIS.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
   private final MqttSocket reader =
-      RELAIS.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+      RELAIS.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
 
   /// A rule from `NAME/{device}`, whose output below `out/NAME` the reader gets.
   private void republish(String name, String keys) {

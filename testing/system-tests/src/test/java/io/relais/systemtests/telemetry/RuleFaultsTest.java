@@ -83,7 +83,7 @@ class RuleFaultsTest {
 
   private String leader() {
     return await()
-        .atMost(ProcessCluster.PATIENCE)
+        .atMost(ProcessCluster.TIMEOUT)
         .until(
             () ->
                 nodes.status("n1", "role").entrySet().stream()

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 /// From MQTT to real databases that fail.
 @Tag("servers")
 class SinkOutageTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int BURST = 200;
 
   private interface Step {
@@ -126,7 +126,7 @@ class SinkOutageTest {
 
         assertThatAllArrived(influx);
         await()
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> state(api, "a-hanging-one").path("backlog").asLong() == sent);
       }
     }
@@ -159,7 +159,7 @@ class SinkOutageTest {
   }
 
   private static MqttSocket publisher(EmbeddedRelais relais) {
-    return relais.clients().connected(ProtocolVersion.MQTT_5).patience(PATIENCE);
+    return relais.clients().connected(ProtocolVersion.MQTT_5).timeout(TIMEOUT);
   }
 
   private void publishDuring(MqttSocket publisher, Step step) throws Exception {
@@ -176,7 +176,7 @@ class SinkOutageTest {
 
   private void publishUntil(MqttSocket publisher, Callable<Boolean> condition) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(10))
         .until(
@@ -203,7 +203,7 @@ class SinkOutageTest {
 
   private void awaitDrained(Api api) {
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
               JsonNode sink = state(api, "db");

@@ -62,7 +62,7 @@ class TenantFeaturesTest {
 
   private static MqttSocket connect(int listener, String clientId, UnaryOperator<Connecting> how) {
     var clients = new Clients(new BrokerUnderTest.Elsewhere(relais.listener(listener)));
-    MqttSocket client = relais.closing(clients).open(MQTT_5).patience(ProcessCluster.PATIENCE);
+    MqttSocket client = relais.closing(clients).open(MQTT_5).timeout(ProcessCluster.TIMEOUT);
     client.connect(clientId, how);
     return client;
   }
@@ -312,7 +312,7 @@ class TenantFeaturesTest {
   @Test
   void a_bridge_with_the_mount_point_as_local_prefix_serves_one_tenant() {
     EmbeddedRelais other = relais.closing(EmbeddedRelais.start());
-    MqttSocket remote = other.clients().connected(MQTT_5).patience(ProcessCluster.PATIENCE);
+    MqttSocket remote = other.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT);
     remote.publishRetained("site/in", "hello", 1).subscribe("site/out", 1);
     acme.subscribe("site/in", 1);
     globex.subscribe("site/in", 1);

@@ -78,7 +78,7 @@ final class ApiOptions {
   @Nullable String node;
 
   private @Nullable String password;
-  private @Nullable Duration patience;
+  private @Nullable Duration timeout;
 
   /// What asks in one run of the program.
   interface Work {
@@ -240,12 +240,12 @@ final class ApiOptions {
       }
     }
     var client = new ApiClient(Urls.forHttpClient(parsed), context);
-    return patience == null ? client : client.withPatience(patience);
+    return timeout == null ? client : client.withPatience(timeout);
   }
 
   /// Gives up on a silent node after this time, instead of after a minute.
   void waitAtMost(Duration time) {
-    patience = time;
+    timeout = time;
   }
 
   /// Of who signs in; asked for once.
@@ -388,7 +388,7 @@ final class ApiOptions {
   }
 
   /// Says nothing if the file is a stream, where that could end up among its bytes.
-  void tellSize(Path file) throws IOException {
+  void printFileSize(Path file) throws IOException {
     if (!FileArguments.isStream(file)) {
       say("%s: %,d bytes".formatted(file, Files.size(file)));
     }

@@ -55,7 +55,7 @@ public final class BackupCommand implements Callable<Integer> {
                     ending);
                 ending.require();
               });
-          options.tellSize(file);
+          options.printFileSize(file);
         });
   }
 

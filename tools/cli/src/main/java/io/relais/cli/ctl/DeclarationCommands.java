@@ -161,7 +161,7 @@ final class DeclarationCommands {
       for (String section : all.propertyNames()) {
         Path file = folder.resolve(section + ".yaml");
         write(file, all.objectNode().set(section, all.get(section)));
-        options.tellSize(file);
+        options.printFileSize(file);
       }
     }
 

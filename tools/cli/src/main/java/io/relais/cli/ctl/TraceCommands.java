@@ -119,7 +119,7 @@ final class TraceCommands implements Callable<Integer> {
               to,
               out ->
                   api.downloadTo("GET", ApiClient.path(ONE + "/download", query, name), null, out));
-          asked.tellSize(to);
+          asked.printFileSize(to);
         });
   }
 

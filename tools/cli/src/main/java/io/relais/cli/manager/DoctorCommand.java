@@ -28,7 +28,7 @@ public final class DoctorCommand implements Callable<Integer> {
   private static final List<Integer> USUAL_PORTS = List.of(1883, 8083, 18083);
 
   /// Most clients wait this long for CONNACK.
-  private static final int PATIENCE_SECONDS = 10;
+  private static final int TIMEOUT_SECONDS = 10;
 
   @Spec CommandSpec spec = CommandSpec.create();
 
@@ -77,7 +77,7 @@ public final class DoctorCommand implements Callable<Integer> {
     String text =
         "after a restart, the node needs about %d s to check all passwords (users: %d, with a slow hash: %d)"
             .formatted(time.seconds(), time.users(), time.slowUsers());
-    return time.seconds() < PATIENCE_SECONDS || time.slowUsers() == 0
+    return time.seconds() < TIMEOUT_SECONDS || time.slowUsers() == 0
         ? new Doctor.Finding("ok", text, "")
         : new Doctor.Finding(
             "warning", text, "give devices generated passwords: relais ctl users generate");

@@ -337,7 +337,7 @@ public final class ManagerCommand implements Callable<Integer> {
     List<GroupStatus> all = new ArrayList<>();
     for (GroupFiles files :
         option.name == null ? Home.of(System.getenv()).groups() : List.of(option.files())) {
-      try (ManagedGroup group = look(files, option)) {
+      try (ManagedGroup group = openForReading(files, option)) {
         all.add(group.status());
       } catch (IOException e) {
         if (option.name != null) {
@@ -363,7 +363,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Mixin GroupOption option,
       @Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException {
-    try (ManagedGroup group = look(option.files(), option)) {
+    try (ManagedGroup group = openForReading(option.files(), option)) {
       if (json) {
         print(Json.MAPPER.writeValueAsString(group.status()));
       } else {
@@ -385,7 +385,7 @@ public final class ManagerCommand implements Callable<Integer> {
               description = "Default: the first that answers.")
           @Nullable List<String> names)
       throws IOException, InterruptedException {
-    try (ManagedGroup group = look(option.files(), option)) {
+    try (ManagedGroup group = openForReading(option.files(), option)) {
       URI url = group.dashboard(orAll(names));
       print("Dashboard: " + url);
       print(
@@ -427,7 +427,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the first.")
           @Nullable List<String> names)
       throws IOException {
-    try (ManagedGroup group = look(option.files(), option)) {
+    try (ManagedGroup group = openForReading(option.files(), option)) {
       return group.shell(orAll(names));
     }
   }
@@ -448,7 +448,7 @@ public final class ManagerCommand implements Callable<Integer> {
               description = "Keep printing new lines.")
           boolean follow)
       throws IOException {
-    try (ManagedGroup group = look(option.files(), option)) {
+    try (ManagedGroup group = openForReading(option.files(), option)) {
       group.logs(orAll(names), Math.max(0, lines), follow);
     }
   }
@@ -467,7 +467,7 @@ public final class ManagerCommand implements Callable<Integer> {
               description = "A program with its arguments, or one line for the shell.")
           List<String> words)
       throws IOException {
-    try (ManagedGroup group = look(option.files(), option)) {
+    try (ManagedGroup group = openForReading(option.files(), option)) {
       group.run(orAll(names), words, sudo);
     }
   }
@@ -478,7 +478,7 @@ public final class ManagerCommand implements Callable<Integer> {
     return names == null ? List.of() : names;
   }
 
-  private ManagedGroup look(GroupFiles files, GroupOption option) {
+  private ManagedGroup openForReading(GroupFiles files, GroupOption option) {
     return new ManagedGroup(
         files,
         new Terminal(spec.commandLine().getOut(), Terminal.Shows.NOTHING, !option.yes),

@@ -379,14 +379,14 @@ final class GroupScreen {
     }
 
     List<Row> run(Kind kind) throws IOException {
-      var how = new ManagedGroup.Options(options.version(), options.patience(), kind == Kind.PLAN);
+      var how = new ManagedGroup.Options(options.version(), options.timeout(), kind == Kind.PLAN);
       while (true) {
         Progress progress = progress(title, kind);
         try {
           return progress.run(
               () -> {
                 stopWatching(
-                    options.patience()); // it would recreate the folder of a destroyed group
+                    options.timeout()); // it would recreate the folder of a destroyed group
                 try (var group = new ManagedGroup(files, progress, how)) {
                   change.make(group, remedies);
                   return progress.rows();
@@ -449,8 +449,8 @@ final class GroupScreen {
     return current.status();
   }
 
-  private void stopWatching(Duration patience) {
-    Optional.ofNullable(watch).ifPresent(one -> one.stop(patience));
+  private void stopWatching(Duration timeout) {
+    Optional.ofNullable(watch).ifPresent(one -> one.stop(timeout));
     watch = null;
   }
 

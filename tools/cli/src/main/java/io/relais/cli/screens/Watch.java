@@ -82,12 +82,12 @@ final class Watch {
     return status;
   }
 
-  /// @param patience how long to wait until its connections are closed
-  void stop(Duration patience) {
+  /// @param timeout how long to wait until its connections are closed
+  void stop(Duration timeout) {
     isStopped = true;
     thread.interrupt();
     try {
-      var _ = thread.join(patience);
+      var _ = thread.join(timeout);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

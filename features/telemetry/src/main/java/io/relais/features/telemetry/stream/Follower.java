@@ -81,7 +81,7 @@ final class Follower implements Worker.Task {
   /// Can replace the contents of the sink between two batches.
   interface Repair {
     /// @return whether it has done so
-    boolean look() throws IOException, InterruptedException;
+    boolean poll() throws IOException, InterruptedException;
   }
 
   /// @param send the part of the action that has fitted into the batch
@@ -262,7 +262,7 @@ final class Follower implements Worker.Task {
   private void maintain() throws InterruptedException {
     try {
       sink.maintain();
-      if (repair.look()) {
+      if (repair.poll()) {
         places.clear();
         endsAtStart.clear();
       }

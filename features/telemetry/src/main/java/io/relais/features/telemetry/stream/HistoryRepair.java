@@ -38,7 +38,7 @@ final class HistoryRepair {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRepair.class);
   private static final String COVERAGE = "history coverage";
   private static final String FILES = "history";
-  private static final Duration LOOKS_EACH = Duration.ofSeconds(2);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
   private static final Duration CATCHES_UP_MAX = Duration.ofSeconds(3);
   private static final Duration ASKS_EACH = Duration.ofMillis(100);
@@ -56,7 +56,7 @@ final class HistoryRepair {
   /// @param follower the name under which the history follows streams
   HistoryRepair(Store store, Transfers transfers, History history, String follower, Clock clock) {
     this.clock = clock;
-    looks = new Interval(clock, LOOKS_EACH);
+    looks = new Interval(clock, CHECK_INTERVAL);
     this.store = store;
     this.transfers = transfers;
     this.history = history;
@@ -82,7 +82,7 @@ final class HistoryRepair {
   }
 
   /// @return whether the history was replaced
-  boolean look() throws IOException, InterruptedException {
+  boolean poll() throws IOException, InterruptedException {
     if (!looks.tryStart()) {
       return false;
     }

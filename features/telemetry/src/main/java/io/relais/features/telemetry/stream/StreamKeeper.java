@@ -143,7 +143,7 @@ final class StreamKeeper {
   }
 
   /// Called several times a second. Submits a command only if there is something to do.
-  void look(TelemetrySettings settings) {
+  void poll(TelemetrySettings settings) {
     List<StreamState> streams = store.streams().all();
     if (answered.getCount() > 0 || streams.isEmpty() && settings.rules().isEmpty()) {
       return;

@@ -72,7 +72,7 @@ public final class Telemetry implements AutoCloseable {
   private final Throttle throttle;
   private final Map<String, Running> sinks = new ConcurrentSkipListMap<>();
   private final Map<String, ActiveRule> rules = new ConcurrentSkipListMap<>();
-  private final Worker checks = Worker.platform("telemetry", this::look);
+  private final Worker checks = Worker.platform("telemetry", this::poll);
   private volatile List<Trouble> backlogs = List.of();
   private volatile TelemetrySettings settings;
   private boolean hasBegun;
@@ -99,7 +99,7 @@ public final class Telemetry implements AutoCloseable {
     Follower.Repair repair =
         transfers == null
             ? () -> false
-            : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::look;
+            : new HistoryRepair(store, transfers, history, keeper.ownHistory(), clock)::poll;
     historyFollower =
         new Follower(
             new Follower.Task(
@@ -109,7 +109,7 @@ public final class Telemetry implements AutoCloseable {
             clock,
             () -> {
               lossCheck.runOnce();
-              return repair.look();
+              return repair.poll();
             });
     historyFollower.schedule.setWriteInterval(this::commitInterval);
     tails = new StreamTails(store, keeper.ownHistory());
@@ -226,9 +226,9 @@ public final class Telemetry implements AutoCloseable {
     }
   }
 
-  private synchronized Duration look() {
+  private synchronized Duration poll() {
     if (!checks.isStopped()) {
-      keeper.look(settings);
+      keeper.poll(settings);
       backlogs = keeper.troubles(settings);
       watchValues(); // the leader may have changed
     }

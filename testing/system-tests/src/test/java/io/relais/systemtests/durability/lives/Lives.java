@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 /// broker is with them.
 final class Lives implements AutoCloseable {
   /// For what must come, counted from when it is due and nothing else comes.
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private static final int STEPS_MAX = 1_500;
 
@@ -194,7 +194,7 @@ final class Lives implements AutoCloseable {
         }
         return;
       }
-      if (now > Math.max(heard, due) + PATIENCE.toNanos()) {
+      if (now > Math.max(heard, due) + TIMEOUT.toNanos()) {
         publishers.forEach(one -> missing(one + " has no ack for ", one.inFlight()));
         arrivals.forEach(one -> missing(one + " did not get ", one.missing(due)));
         if (!collector.owed().isEmpty()) {

@@ -28,7 +28,7 @@ final class Shelf {
   static final String PREFIX = "r/";
 
   private static final String FENCE = "fence";
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(60).toNanos();
   private static final byte[] NOTHING = new byte[0];
 
   private final Line line;
@@ -158,7 +158,7 @@ final class Shelf {
 
   /// @return the next packet, or another one if none came in time
   private Packet await() {
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     while (line.isOpen() && System.nanoTime() < end) {
       Packet packet = line.poll();
       if (packet != null) {
