@@ -29,7 +29,7 @@ class InfluxQlFuzzTest implements FuzzTarget {
     try {
       for (Statement statement : StatementParserTest.parse(new String(input, UTF_8))) {
         if (statement instanceof Statement.Select select) {
-          var unused = WhereClause.of(select.condition(), new TimeLiterals(0, select.zone()));
+          var _ = WhereClause.of(select.condition(), new TimeLiterals(0, select.zone()));
         }
       }
     } catch (QueryFailure e) {
