@@ -28,7 +28,8 @@ public final class AdminExecutor implements AutoCloseable {
   private final SessionRegistry sessionRegistry;
   private final List<LoopParts> loops;
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("relais-desk").factory());
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().daemon().name("relais-admin-requests").factory());
   private final Lane lane; // used only on this executor's thread
 
   public AdminExecutor(Store store, SessionRegistry sessionRegistry, List<LoopParts> loops) {
