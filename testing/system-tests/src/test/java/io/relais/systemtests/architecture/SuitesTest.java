@@ -74,7 +74,8 @@ class SuitesTest {
     sources.forEach(
         (file, text) -> problems(file, text).forEach(why -> problems.add(file + ": " + why)));
 
-    assertThat(sources).containsKey("core/broker/src/test/java/io/relais/broker/WindowTest.java");
+    assertThat(sources)
+        .containsKey("core/broker/src/test/java/io/relais/broker/outbound/WindowTest.java");
     assertThat(problems).isEmpty();
   }
 

@@ -111,7 +111,7 @@ record JavaApi(SortedMap<String, byte[]> classes) {
 
   /// Finds the types that a published type exposes, although they are neither published nor frozen.
   ///
-  /// @return lines like `io/relais/spi/Sink exposes io/relais/broker/Outbox`
+  /// @return lines like `io/relais/spi/Sink exposes io/relais/broker/loop/Outbox`
   List<String> exposedInternalTypes(JavaApi frozen) {
     List<String> found = new ArrayList<>();
     for (Map.Entry<String, byte[]> type : published().classes.entrySet()) {
