@@ -1,5 +1,5 @@
-/// Who may connect, publish, subscribe and receive: the seam to sources of authentication and to a
-/// policy, and what is built on it.
+/// Who may connect, publish, subscribe and receive: authentication sources, access policies and
+/// bans.
 @NullMarked
 package io.relais.broker.access;
 

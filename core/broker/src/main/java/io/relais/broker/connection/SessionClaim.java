@@ -67,12 +67,13 @@ final class SessionClaim {
 
   /// Claims a session. Then calls [ConnectHandler#onSession] or [ConnectHandler#onSessionRefused],
   /// unless the connection ends first.
-  void take(Session wanted, Packet.Connect said, ConnectHandler opening) {
+  void take(Session wanted, Packet.Connect said, ConnectHandler connectHandler) {
     session = wanted;
     stage = Stage.TAKING;
     Session there = sessionRegistry.put(wanted);
     Runnable next =
-        () -> remote.afterRelease(wanted.clientId(), loop, () -> claim(wanted, said, opening));
+        () ->
+            remote.afterRelease(wanted.clientId(), loop, () -> claim(wanted, said, connectHandler));
     if (there == null) {
       next.run();
       return;
@@ -84,7 +85,7 @@ final class SessionClaim {
         .execute(() -> there.connection().life().yieldSession(then)); // [MQTT-3.1.4-3]
   }
 
-  private void claim(Session wanted, Packet.Connect said, ConnectHandler opening) {
+  private void claim(Session wanted, Packet.Connect said, ConnectHandler connectHandler) {
     if (stage == Stage.GIVEN_UP) {
       letGo(-1);
       return;
@@ -98,7 +99,7 @@ final class SessionClaim {
     if (!isStored) {
       stage = Stage.HELD;
       wanted.open();
-      opening.onSession(wanted, false);
+      connectHandler.onSession(wanted, false);
       return;
     }
     loop.lane()
@@ -113,18 +114,18 @@ final class SessionClaim {
                 wanted.outbound().flow().windowMax(),
                 will == null ? null : stored(will, wanted.clientId()),
                 wanted.outbound().wantsSeparateCopies() && store.format() >= ClusterFormats.FOURTH),
-            outcome -> onAnswer(outcome, wanted, opening));
+            outcome -> onAnswer(outcome, wanted, connectHandler));
   }
 
   /// A resumed session opens only after the policies have seen its subscriptions.
-  private void onAnswer(Outcome outcome, Session wanted, ConnectHandler opening) {
+  private void onAnswer(Outcome outcome, Session wanted, ConnectHandler connectHandler) {
     if (stage == Stage.TAKING
         && outcome instanceof Outcome.Claimed claimed
         && claimed.sessionPresent()) {
-      afterReview = () -> onClaimed(outcome, wanted, opening);
+      afterReview = () -> onClaimed(outcome, wanted, connectHandler);
       wanted.review(claimed, this::endReview);
     } else {
-      onClaimed(outcome, wanted, opening);
+      onClaimed(outcome, wanted, connectHandler);
     }
   }
 
@@ -163,7 +164,7 @@ final class SessionClaim {
         || entry.property() == Property.MESSAGE_EXPIRY_INTERVAL;
   }
 
-  private void onClaimed(Outcome outcome, Session wanted, ConnectHandler opening) {
+  private void onClaimed(Outcome outcome, Session wanted, ConnectHandler connectHandler) {
     if (outcome instanceof Outcome.Claimed claimed) {
       wanted.open(claimed);
     }
@@ -178,8 +179,8 @@ final class SessionClaim {
     }
     stage = Stage.HELD;
     switch (outcome) {
-      case Outcome.Claimed claimed -> opening.onSession(wanted, claimed.sessionPresent());
-      case Outcome.Refused refused -> opening.onSessionRefused(refused);
+      case Outcome.Claimed claimed -> connectHandler.onSession(wanted, claimed.sessionPresent());
+      case Outcome.Refused refused -> connectHandler.onSessionRefused(refused);
       default -> throw new IllegalStateException("Claim came to " + outcome);
     }
   }

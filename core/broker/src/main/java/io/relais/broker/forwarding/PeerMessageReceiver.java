@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 /// is full.
 final class PeerMessageReceiver {
   private final List<Distributor> distributors;
-  private final List<DirectForwarder> forwarder; // by loop
+  private final List<DirectForwarder> forwarders; // by loop
   private final Barrier barrier;
   private final Bus bus;
   private final LoopBackpressure inflow = new LoopBackpressure();
 
   PeerMessageReceiver(
-      List<Distributor> distributors, List<DirectForwarder> forwarder, Barrier barrier, Bus bus) {
+      List<Distributor> distributors, List<DirectForwarder> forwarders, Barrier barrier, Bus bus) {
     this.distributors = distributors;
-    this.forwarder = forwarder;
+    this.forwarders = forwarders;
     this.barrier = barrier;
     this.bus = bus;
   }
@@ -96,7 +96,7 @@ final class PeerMessageReceiver {
 
   void onForwardConfirmed(RemoteNode from, int loop, long turn) {
     Distributor to = distributors.get(loop % distributors.size());
-    to.loop().eventLoop().execute(() -> forwarder.get(to.loop().index()).onConfirmed(from, turn));
+    to.loop().eventLoop().execute(() -> forwarders.get(to.loop().index()).onConfirmed(from, turn));
   }
 
   /// Makes the next message of a frame the loop's current one.

@@ -63,7 +63,7 @@ public final class RemoteNodes implements Bus.Receiver {
   private final Bus bus;
   private final SubscriptionTree tree;
   private final GroupObserver groupObserver;
-  private final List<DirectForwarder> forwarder; // by loop
+  private final List<DirectForwarder> forwarders; // by loop
   private final List<Distributor> distributors;
   private final Map<String, RemoteNode> nodes =
       new ConcurrentHashMap<>(); // of the last link to each
@@ -89,17 +89,17 @@ public final class RemoteNodes implements Bus.Receiver {
     this.distributors = distributors;
     this.rates = rates;
     this.barrier = new Barrier(bus, local, System::nanoTime);
-    this.forwarder =
+    this.forwarders =
         distributors.stream().map(distributor -> new DirectForwarder(distributor.loop())).toList();
     distributors.forEach(
         distributor -> distributor.afterFlush(forwarder(distributor.loop())::flush));
-    this.arrivals = new PeerMessageReceiver(distributors, forwarder, barrier, bus);
+    this.arrivals = new PeerMessageReceiver(distributors, forwarders, barrier, bus);
     this.requests =
         distributors.stream().map(one -> new TurnRequests(one.loop(), barrier)).toList();
   }
 
   public DirectForwarder forwarder(Loop loop) {
-    return forwarder.get(loop.index());
+    return forwarders.get(loop.index());
   }
 
   public void start() {

@@ -1,5 +1,5 @@
-/// Prepares connections for MQTT: limits, PROXY protocol, TLS and WebSocket. This package does not
-/// depend on MQTT.
+/// Prepares connections for MQTT: limits, PROXY protocol, TLS and WebSocket. MQTT packets are
+/// handled in `connection`.
 @NullMarked
 package io.relais.broker.listener;
 

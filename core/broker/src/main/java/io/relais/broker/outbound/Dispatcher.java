@@ -503,7 +503,7 @@ final class Dispatcher {
       if (removed) {
         receiver.offer(one.entry().message(), one.member());
       } else {
-        receiver.offerGiven(one);
+        receiver.offerAssigned(one);
       }
     }
     // From now on, the load of the members includes these entries.

@@ -27,7 +27,7 @@ public final class FlowControl {
   private final Window window;
   private final int windowMax;
   private final boolean isPaced;
-  private final InFlightPacer pace = new InFlightPacer();
+  private final InFlightPacer pacer = new InFlightPacer();
   private boolean waitsForPace;
 
   FlowControl(
@@ -52,7 +52,7 @@ public final class FlowControl {
     if (window.inFlight() >= windowMax || !window.hasFreeId()) {
       return false;
     }
-    if (pace.hasMeasuredRoom() || budgets.hasWindowRoom() && (!isPaced || pace.room() > 0)) {
+    if (pacer.hasMeasuredRoom() || budgets.hasWindowRoom() && (!isPaced || pacer.room() > 0)) {
       return true;
     }
     if (!waitsForPace) {
@@ -68,7 +68,7 @@ public final class FlowControl {
     waitsForPace = false;
     loop.updateTime();
     if (out.isAllTaken()) {
-      pace.onWaited(loop.nowMillis());
+      pacer.onWaited(loop.nowMillis());
     }
     outbound.drain();
   }
@@ -79,23 +79,23 @@ public final class FlowControl {
 
   int roomInWindow() {
     int room = windowMax - window.inFlight();
-    return isPaced ? Math.min(room, pace.room()) : room;
+    return isPaced ? Math.min(room, pacer.room()) : room;
   }
 
   /// The number of free window slots that are unusable only because of pacing.
   int slotsWithheldByPace() {
-    return pace.hasMeasuredRoom() ? 0 : windowMax - window.inFlight();
+    return pacer.hasMeasuredRoom() ? 0 : windowMax - window.inFlight();
   }
 
   /// Adds a message to the window.
   Sent onSent(long sequence, int packetId, State state, int payloadBytes, @Nullable String topic) {
     Sent sent = window.add(sequence, packetId, state, loop.nowMillis(), payloadBytes, topic);
-    pace.onSent(sent);
+    pacer.onSent(sent);
     return sent;
   }
 
   void onAcknowledged(Sent sent) {
-    pace.onAnswer(sent, loop.nowMillis());
+    pacer.onAnswer(sent, loop.nowMillis());
     window.finish(sent);
   }
 
@@ -118,7 +118,7 @@ public final class FlowControl {
     boolean released = sent.state == State.RELEASED;
     boolean stuck =
         loop.nowMillis() - sent.millis >= STUCK_MILLIS
-            || !released && pace.readSince(sent) >= STUCK_MESSAGES;
+            || !released && pacer.readSince(sent) >= STUCK_MESSAGES;
     return new InFlight(
         sent.sequence,
         sent.packetId,

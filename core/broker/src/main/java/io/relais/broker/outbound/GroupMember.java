@@ -38,8 +38,9 @@ public final class GroupMember {
   private volatile int credit;
   private volatile boolean isBusy;
   private List<SubscriptionFilter> groups = List.of();
-  private @Nullable Map<Long, AssignedEntry.Ticket>
-      tickets; // of the entries in flight, by sequence
+
+  /// The tickets of the entries in flight, by sequence.
+  private @Nullable Map<Long, AssignedEntry.Ticket> tickets;
 
   GroupMember(
       Outbound outbound,
@@ -94,7 +95,7 @@ public final class GroupMember {
   }
 
   /// Sends a QoS 1 or 2 entry of a shared queue to this transient session.
-  void offerGiven(AssignedEntry assigned) {
+  void offerAssigned(AssignedEntry assigned) {
     assert loop.inEventLoop();
     if (!outbound.session().isOpen()) {
       assigned.ticket().giveBack();

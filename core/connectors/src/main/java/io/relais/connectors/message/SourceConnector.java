@@ -10,8 +10,8 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [Source], and publishes its records through an [SourcePublisher].
-public record SourceConnector(String type, Source.Settings settings, SourcePublisher inlet)
+/// Runs a [Source], and publishes its records through a [SourcePublisher].
+public record SourceConnector(String type, Source.Settings settings, SourcePublisher publisher)
     implements Connector {
   @Override
   public String address() {
@@ -27,13 +27,13 @@ public record SourceConnector(String type, Source.Settings settings, SourcePubli
   public void run(ConnectorThread thread) throws IOException, InterruptedException {
     var saved = new SourcePosition(thread.name(), address(), thread.broker().administration());
     try {
-      settings.open().run(new Context(thread, inlet, saved));
+      settings.open().run(new Context(thread, publisher, saved));
     } finally {
       saved.await();
     }
   }
 
-  private record Context(ConnectorThread thread, SourcePublisher inlet, SourcePosition saved)
+  private record Context(ConnectorThread thread, SourcePublisher publisher, SourcePosition saved)
       implements Source.Context {
     @Override
     public String name() {
@@ -82,7 +82,7 @@ public record SourceConnector(String type, Source.Settings settings, SourcePubli
 
     @Override
     public BitSet publish(List<SourceRecord> records) throws IOException, InterruptedException {
-      return inlet.publish(records, thread);
+      return publisher.publish(records, thread);
     }
   }
 }

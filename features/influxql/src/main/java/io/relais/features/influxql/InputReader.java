@@ -81,9 +81,8 @@ final class InputReader {
                 functions,
                 functions.stream().map(function -> requireNonNull(rows.get(function))).toList()));
     rows.forEach(
-        (function, input) -> {
-          input.replace(values -> statement.rows().of(transform(function, values)));
-        });
+        (function, input) ->
+            input.replace(values -> statement.rows().of(transform(function, values))));
     return List.copyOf(rows.values());
   }
 

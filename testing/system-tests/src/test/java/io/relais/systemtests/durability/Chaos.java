@@ -62,7 +62,7 @@ final class Chaos implements AutoCloseable {
   private int round;
   private String lastCut = "";
 
-  /// @param timeout until what has not arrived counts as lost
+  /// @param timeout how long to wait before a missing message counts as lost
   Chaos(Path home, long seed, Duration timeout) {
     this.timeout = timeout;
     disk = new FaultyDisk(home);

@@ -66,7 +66,7 @@ final class ClusterChaos implements AutoCloseable {
   private volatile boolean over;
   private int round;
 
-  /// @param timeout until what has not arrived counts as lost
+  /// @param timeout how long to wait before a missing message counts as lost
   ClusterChaos(Nodes nodes, long seed, Duration timeout) {
     this.nodes = nodes;
     this.timeout = timeout;
