@@ -54,6 +54,10 @@ SELECT temp FROM plant WHERE temp = '20' | ``
 SELECT last(temp), last(temp::field) * 2 FROM plant | [[03:00,21,42]]
 SELECT non_negative_difference(temp) FROM plant LIMIT 1 | [[01:00,25.5]]
 SELECT temp FROM plant GROUP BY site OFFSET 2 | [[03:00,21]]
+SELECT derivative(temp, 1m) FROM plant WHERE site = 'lyon' | [[01:00,2],[03:00,-0.5]]
+SELECT derivative(max(temp)) FROM plant WHERE time >= '2024-01-01 00:01:00' GROUP BY time(1m) | [[01:00,2],[03:00,-0.5]]
+SELECT moving_average(temp, 2) FROM plant WHERE site = 'lyon' | [[01:00,21],[03:00,21.5]]
+SELECT mean(*) FROM plant | [[00:00,3.5,14.875]]
 SELECT temp FROM Plant | ``
 SELECT mixed, mixed_text FROM odd | [[00:00,null,"starting"],[00:01,1,null]]
 SELECT mixed FROM odd WHERE mixed = true | [[00:01,1]]
