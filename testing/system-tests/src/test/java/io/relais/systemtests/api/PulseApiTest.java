@@ -100,7 +100,7 @@ class PulseApiTest {
     api.get("/api/v1/metrics/history?name=nothing").isWrongAt("name");
     api.get("/api/v1/metrics/history?name=").isWrongAt("name");
     api.get("/api/v1/metrics/history?from=yesterday").isWrongAt("from");
-    api.get("/api/v1/metrics/history?from=2027-01-01T00:00:00Z&to=-1h").isWrongAt("from");
+    api.get("/api/v1/metrics/history?from=-1h&to=-2h").isWrongAt("from");
     api.get("/api/v1/metrics/history?to=%2B1000000-01-01T00:00:00Z").isWrongAt("to");
     api.as(null).get("/api/v1/metrics").is(401);
   }
