@@ -169,6 +169,7 @@ sealed interface Broker {
           """
           listener %d 127.0.0.1
           allow_anonymous true
+          set_tcp_nodelay true
           max_queued_messages 0
           persistence_location %s/
           connection_messages false

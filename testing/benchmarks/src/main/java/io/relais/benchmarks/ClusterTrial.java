@@ -23,7 +23,7 @@ record ClusterTrial(
   static final List<String> PARTS = List.of("idle", "clean", "persistent", "stored", "returning");
 
   /// With those that run only if they are named.
-  private static final List<String> ALL_PARTS =
+  static final List<String> ALL_PARTS =
       List.of("idle", "resting", "cold", "clean", "persistent", "stored", "returning");
 
   private static final int NODES = 3;

@@ -17,7 +17,8 @@ import java.util.Map;
 ///
 /// Owner: the main thread.
 final class Regressions {
-  private static final String USUAL = "p2p-q1,trickle8k-q1,connect10k-cold,idle,fleet-tls,cluster";
+  private static final String USUAL =
+      "devices-pairs-1k,p2p-q1,fanout-q1,subs50k,connect10k-cold,idle,fleet-tls,cluster";
   private static final int STORED_MESSAGES = 1_000;
 
   private static final String USAGE =
@@ -27,7 +28,8 @@ final class Regressions {
 
         --only A,B    scenarios of testing/benchmarks/run; idle; fleet-LOAD with a load of
                       testing/benchmarks/fleet; cluster, or cluster-PART with a part of
-                      testing/benchmarks/rabbitmq
+                      testing/benchmarks/rabbitmq; devices-LOAD with a cold load of
+                      testing/benchmarks/devices
                       (default %s)
         --rounds N    default 3, the least that gives a verdict
         --seconds S   measured time of a timed load (default 2)
@@ -100,6 +102,13 @@ final class Regressions {
         trials.put(
             name,
             Fleet.trial(bench, devices, Options.someOf("fleet-", rest, Fleet.LOADS).getFirst()));
+      } else if (name.startsWith("devices-")) {
+        trials.putAll(
+            DeviceTrial.plan(
+                bench,
+                DeviceLoad.choose("devices-", rest),
+                List.of("cold"),
+                DeviceTrial.USUAL_SECONDS));
       } else if (name.equals("cluster")) {
         ofCluster.addAll(ClusterTrial.PARTS);
       } else if (name.startsWith("cluster-")) {
@@ -112,7 +121,7 @@ final class Regressions {
     }
     if (!ofCluster.isEmpty()) {
       List<String> parts =
-          Options.someOf("cluster-", String.join(",", ofCluster), ClusterTrial.PARTS);
+          Options.someOf("cluster-", String.join(",", ofCluster), ClusterTrial.ALL_PARTS);
       trials.put(
           "cluster",
           new ClusterTrial(

@@ -134,14 +134,8 @@ record Scenario(
             false,
             EnumSet.of(Need.MQTT_5, Need.SHARED_SUBSCRIPTIONS),
             List.of(DELIVERY)));
-    all.add(
-        new Scenario(
-            "subs100k",
-            words("subs -S 100 --filters 100000 -P 4 -q 0 --broad 20 -E 200"),
-            true,
-            false,
-            EnumSet.of(Need.MANY_SUBSCRIPTIONS),
-            List.of(new Phase("subscribe", "sub_per_s", "cpu_us_per_sub"), DELIVERY)));
+    all.add(subscriptions("subs50k", 50_000));
+    all.add(subscriptions("subs100k", 100_000));
     all.add(
         new Scenario(
             "retained50k",
@@ -160,6 +154,16 @@ record Scenario(
     all.add(connections("connect10k-cold", "-P 0"));
     all.add(connections("connect10k-warm", "-P 0 --prior 30000"));
     return List.copyOf(all);
+  }
+
+  private static Scenario subscriptions(String name, int filters) {
+    return new Scenario(
+        name,
+        words("subs -S 100 --filters " + filters + " -P 4 -q 0 --broad 20 -E 200"),
+        true,
+        false,
+        EnumSet.of(Need.MANY_SUBSCRIPTIONS),
+        List.of(new Phase("subscribe", "sub_per_s", "cpu_us_per_sub"), DELIVERY));
   }
 
   private static Scenario connections(String name, String options) {

@@ -1,0 +1,66 @@
+package io.relais.benchmarks;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// A load of EMQ's Open MQTT Benchmark Suite: many clients, each with one message per second.
+///
+/// @param options for the generator, without the times
+record DeviceLoad(String name, Variant variant, String options) {
+  /// The suite sends 16 bytes, but the generator needs 24 to detect misrouted messages.
+  private static final String MESSAGES = " -q 1 -V 5 -s 24";
+
+  static final List<DeviceLoad> ALL = all();
+
+  enum Variant {
+    PLAIN("", ""),
+    TLS("-tls", " --tls"),
+    PERSISTENT("-persistent", " --persist");
+
+    final String suffix;
+    private final String option;
+
+    Variant(String suffix, String option) {
+      this.suffix = suffix;
+      this.option = option;
+    }
+
+    Set<Need> needs() {
+      return this == TLS ? Set.of(Need.TLS) : Set.of();
+    }
+
+    String warmUpOptions() {
+      return "p2p -P 1000 -r 10000 --topic warm --idle 20" + MESSAGES + option;
+    }
+  }
+
+  /// @param names separated by commas, or `all`
+  static List<DeviceLoad> choose(String option, String names) {
+    List<String> known = ALL.stream().map(DeviceLoad::name).toList();
+    List<String> chosen = names.equals("all") ? known : Options.someOf(option, names, known);
+    return ALL.stream().filter(load -> chosen.contains(load.name)).toList();
+  }
+
+  private static List<DeviceLoad> all() {
+    List<DeviceLoad> all = new ArrayList<>();
+    for (Variant variant : Variant.values()) {
+      for (int clients : List.of(1_000, 5_000)) {
+        all.add(of("pairs", clients, variant, "p2p -P " + clients + " -r " + clients));
+        all.add(of("fanout", clients, variant, "fanout -P 1 -r 1 -S " + clients));
+        all.add(
+            of("shared", clients, variant, "fanin -S 5 --share -P " + clients + " -r " + clients));
+      }
+    }
+    return List.copyOf(all);
+  }
+
+  /// The larger load has the client IDs of the smaller one, whose persistent sessions would
+  /// otherwise queue its messages.
+  private static DeviceLoad of(String shape, int clients, Variant variant, String options) {
+    return new DeviceLoad(
+        shape + "-" + clients / 1_000 + "k" + variant.suffix,
+        variant,
+        options + " --id " + shape + MESSAGES + variant.option);
+  }
+}

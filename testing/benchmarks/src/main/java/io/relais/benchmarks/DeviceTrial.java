@@ -1,0 +1,124 @@
+package io.relais.benchmarks;
+
+import io.relais.benchmarks.Broker.Launched;
+import io.relais.benchmarks.Broker.Relais;
+import io.relais.benchmarks.Comparison.Reading;
+import io.relais.benchmarks.Comparison.Trial;
+import io.relais.benchmarks.DeviceLoad.Variant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Runs [DeviceLoad]s of one variant against one start of a broker. `testing/benchmarks/devices`
+/// does that for Relais and mosquitto.
+///
+/// @param seconds the measured time of each load. It is whole, because a fan-out has one burst per
+///   second
+record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seconds)
+    implements Trial {
+  static final int USUAL_SECONDS = 8;
+
+  private static final List<String> STATES = List.of("cold", "warm");
+  private static final String USUAL_LOADS = "pairs-1k,fanout-1k,shared-1k";
+  private static final int WARM_UP_SECONDS = 40;
+
+  // How long a load runs before it is measured.
+  private static final int COLD_LEAD_SECONDS = 8;
+  private static final int WARM_LEAD_SECONDS = 3;
+
+  private static final String USAGE =
+      """
+      testing/benchmarks/devices [OPTION]...
+      Many clients that each send or receive one message per second. Relais and mosquitto alternate.
+        --loads A,B    pairs, fanout or shared, then -1k or -5k, then optionally -tls or -persistent;
+                       or all (default %s)
+        --states A,B   cold, warm (default: both)
+        --rounds N     default 5
+        --seconds N    measured time of each load (default 8)
+        --save         also writes the output to testing/benchmarks/results/devices.txt
+      """
+          .formatted(USUAL_LOADS);
+
+  public static void main(String[] args) throws InterruptedException {
+    Program.run("testing/benchmarks/devices", args, DeviceTrial::besideMosquitto);
+  }
+
+  private static int besideMosquitto(Path root, List<String> words, Children children)
+      throws IOException, InterruptedException {
+    if (words.contains("--help") || words.contains("-h")) {
+      System.out.print(USAGE);
+      return 0;
+    }
+    String loads = USUAL_LOADS;
+    List<String> states = STATES;
+    int rounds = 5;
+    int seconds = USUAL_SECONDS;
+    for (int at = 0; at < words.size(); at += 2) {
+      String option = words.get(at);
+      String value = Options.value(words, at + 1);
+      switch (option) {
+        case "--loads" -> loads = value;
+        case "--states" -> states = Options.someOf(option, value, STATES);
+        case "--rounds" -> rounds = (int) Options.number(option, value, 1, 100);
+        case "--seconds" -> seconds = (int) Options.number(option, value, 1, 600);
+        default -> throw new UsageError("unknown option '" + option + "'");
+      }
+    }
+    var bench = new Bench(root, children);
+    Map<String, Trial> trials = plan(bench, DeviceLoad.choose("--loads", loads), states, seconds);
+    var comparison = new Comparison(bench.broker("relais"), bench.broker("mosquitto"));
+    comparison.measure(bench, trials, rounds);
+    return comparison.failed() ? 1 : 0;
+  }
+
+  /// Each cold load gets a new broker. The warm loads of a variant share one, with its warm-up.
+  static Map<String, Trial> plan(
+      Bench bench, List<DeviceLoad> loads, List<String> states, int seconds) {
+    Map<String, Trial> trials = new LinkedHashMap<>();
+    if (states.contains("cold")) {
+      loads.forEach(
+          load -> trials.put(load.name(), new DeviceTrial(bench, List.of(load), false, seconds)));
+    }
+    for (Variant variant : Variant.values()) {
+      List<DeviceLoad> alike = loads.stream().filter(load -> load.variant() == variant).toList();
+      if (states.contains("warm") && !alike.isEmpty()) {
+        trials.put("warm" + variant.suffix, new DeviceTrial(bench, alike, true, seconds));
+      }
+    }
+    return trials;
+  }
+
+  @Override
+  public void run(Launched broker, Path seat, Consumer<Reading> readings)
+      throws IOException, InterruptedException {
+    Variant variant = loads.getFirst().variant();
+    Launched listening = bench.listening(broker, variant.needs());
+    Path logs = seat.resolveSibling(seat.getFileName() + ".load");
+    try (var running = RunningBroker.start(listening, seat, Pinning.NONE, bench.children())) {
+      if (isWarm && broker instanceof Relais) { // mosquitto compiles nothing at run time
+        var _ = send(variant.warmUpOptions(), 0, WARM_UP_SECONDS, running, logs.resolve("warm-up"));
+      }
+      for (DeviceLoad load : loads) {
+        int lead = isWarm ? WARM_LEAD_SECONDS : COLD_LEAD_SECONDS;
+        LoadReport report = send(load.options(), lead, seconds, running, logs.resolve(load.name()));
+        String row = load.name() + (isWarm ? " warm" : " cold");
+        readings.accept(Reading.cost(row + ", us CPU each", report.number("cpu_us_per_recv")));
+        readings.accept(Reading.cost(row + ", p99 us", report.number("p99")));
+        readings.accept(Reading.cost(row + ", resident MiB", report.number("rss_after_kb") / 1024));
+      }
+    }
+  }
+
+  private LoadReport send(
+      String options, int leadSeconds, int measuredSeconds, RunningBroker broker, Path logs)
+      throws IOException, InterruptedException {
+    List<String> words = Scenario.words(options + " -W " + leadSeconds + " -t " + measuredSeconds);
+    return bench
+        .generator(measuredSeconds, leadSeconds, Pinning.NONE)
+        .run(words, broker, logs)
+        .orThrow();
+  }
+}
