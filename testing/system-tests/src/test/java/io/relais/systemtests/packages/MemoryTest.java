@@ -63,6 +63,17 @@ class MemoryTest {
     assertThat(Commands.run(command.toArray(String[]::new)).contains("+UseG1GC")).isEqualTo(getsG1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"-Xms64m, true", "-XX:MaxHeapFreeRatio=20, false", "-Xmaxf0.2, false"})
+  void the_free_ratios_for_G1_never_contradict_those_of_the_user(String option, boolean areSet) {
+    String collector = Commands.inRepository("dist/packaging/collector").toString();
+
+    String options = Commands.run(collector, "-Xmx4g", option);
+
+    assertThat(options).contains("+UseG1GC");
+    assertThat(options.contains("MinHeapFreeRatio")).isEqualTo(areSet);
+  }
+
   @Test
   void other_systems_keep_the_fixed_ones() {
     assertThat(options()).isEmpty();
