@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,18 +25,16 @@ import org.jspecify.annotations.Nullable;
 /// Filters and topics must be valid. No method is recursive, because a topic can have 65,535
 /// levels.
 public final class TopicTree<T> {
-  /// The levels below a node, except wildcards. Most nodes have only one. A map would then need
-  /// most of the memory and time.
-  private sealed interface Children<T> {}
-
-  private record One<T>(String level, Node<T> node) implements Children<T> {}
-
-  private record Many<T>(ConcurrentHashMap<String, Node<T>> byLevel) implements Children<T> {}
-
   /// A level of a filter. Wildcards have their own fields.
   private static final class Node<T> {
-    /// Null if there are none.
-    volatile @Nullable Children<T> children;
+    final String level;
+
+    /// The child of a node that has only one, as most do. A map would then need most of the memory
+    /// and time. The writer clears it after setting [#children], so readers must read it first.
+    volatile @Nullable Node<T> onlyChild;
+
+    /// The children by level; null unless there have been several.
+    volatile @Nullable Map<String, Node<T>> children;
 
     /// The level `+`.
     volatile @Nullable Node<T> plus;
@@ -46,16 +45,21 @@ public final class TopicTree<T> {
     /// The value of the filter that continues only with `#`.
     volatile @Nullable T many;
 
+    Node(String level) {
+      this.level = level;
+    }
+
     boolean isUnused() {
-      return value == null && many == null && plus == null && children == null;
+      return value == null && many == null && plus == null && onlyChild == null && children == null;
     }
 
     @Nullable Node<T> named(String level) {
-      return switch (children) {
-        case null -> null;
-        case One<T> one -> one.level.equals(level) ? one.node : null;
-        case Many<T> several -> several.byLevel.get(level);
-      };
+      Node<T> only = onlyChild;
+      if (only != null) {
+        return only.level.equals(level) ? only : null;
+      }
+      Map<String, Node<T>> several = children;
+      return several == null ? null : several.get(level);
     }
 
     @Nullable Node<T> child(String level) {
@@ -68,38 +72,33 @@ public final class TopicTree<T> {
       if (child != null) {
         return child;
       }
-      child = new Node<>();
+      child = new Node<>(level);
       if (level.equals("+")) {
         plus = child;
-        return child;
-      }
-      switch (children) {
-        case null -> children = new One<>(level, child);
-        case One<T> one -> {
-          var byLevel = new ConcurrentHashMap<String, Node<T>>(4);
-          byLevel.put(one.level, one.node);
-          byLevel.put(level, child);
-          children = new Many<>(byLevel);
-        }
-        case Many<T> several -> several.byLevel.put(level, child);
+      } else if (children != null) {
+        children.put(level, child);
+      } else if (onlyChild == null) {
+        onlyChild = child;
+      } else {
+        var several = new ConcurrentHashMap<String, Node<T>>(4);
+        several.put(onlyChild.level, onlyChild);
+        several.put(level, child);
+        children = several;
+        onlyChild = null;
       }
       return child;
     }
 
+    /// The child must exist.
     void removeChild(String level) {
       if (level.equals("+")) {
         plus = null;
-        return;
-      }
-      switch (children) {
-        case null -> {}
-        case One<T> one when one.level.equals(level) -> children = null;
-        case One<T> unused -> {}
-        case Many<T> several -> {
-          several.byLevel.remove(level);
-          if (several.byLevel.isEmpty()) {
-            children = null;
-          }
+      } else if (children == null) {
+        onlyChild = null;
+      } else {
+        children.remove(level);
+        if (children.isEmpty()) {
+          children = null;
         }
       }
     }
@@ -110,7 +109,7 @@ public final class TopicTree<T> {
 
   private static final int SHARED_LENGTH_MAX = 32;
 
-  private final Node<T> root = new Node<>();
+  private final Node<T> root = new Node<>("");
   private final AtomicLong version = new AtomicLong();
   private final AtomicInteger size = new AtomicInteger();
 
@@ -303,11 +302,12 @@ public final class TopicTree<T> {
       if (plus != null) {
         steps.push(new Step<>(plus, length, "+"));
       }
-      switch (step.node.children) {
-        case null -> {}
-        case One<T> one -> steps.push(new Step<>(one.node, length, one.level));
-        case Many<T> several ->
-            several.byLevel.forEach((level, child) -> steps.push(new Step<>(child, length, level)));
+      Node<T> only = step.node.onlyChild;
+      Map<String, Node<T>> several = step.node.children;
+      if (only != null) {
+        steps.push(new Step<>(only, length, only.level));
+      } else if (several != null) {
+        several.forEach((level, child) -> steps.push(new Step<>(child, length, level)));
       }
     }
   }
