@@ -15,13 +15,17 @@ public final class AckView {
   private int propertiesEnd;
 
   void onAck(PacketType type, int packetId, int reasonCode) {
-    this.type = type;
+    if (this.type != type) { // see PublishView.onHeader
+      this.type = type;
+    }
     this.packetId = packetId;
     this.reasonCode = reasonCode;
   }
 
   void onProperties(byte[] array, int start, int end) {
-    this.array = array;
+    if (this.array != array) {
+      this.array = array;
+    }
     propertiesStart = start;
     propertiesEnd = end;
   }

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class PacketDecoder {
   private static final int BRIDGE_BIT = 0x80;
 
+  // The most frequent first bytes, which are valid in every version.
+  private static final int PUBLISH_HEADER_MIN = 0x30;
+  private static final int PUBLISH_HEADER_MAX = 0x35; // QoS 2 and RETAIN, without DUP
+  private static final int PUBACK_HEADER = 0x40;
+
   private PacketDecoder() {}
 
   /// Returns the length of the packet at `at`, including its fixed header. Returns 0 if the fixed
@@ -32,7 +37,10 @@ public final class PacketDecoder {
     if (at >= end) {
       return 0;
     }
-    checkHeaderByte(v, a[at]);
+    byte header = a[at];
+    if (header != PUBACK_HEADER && (header < PUBLISH_HEADER_MIN || header > PUBLISH_HEADER_MAX)) {
+      checkHeaderByte(v, header);
+    }
     int remaining = 0;
     for (int i = 0; i < 4; i++) {
       int next = at + 1 + i;
@@ -158,6 +166,14 @@ public final class PacketDecoder {
       into.onProperty(Fields.trustedProperty(a, properties), properties + 1, stop);
       properties = stop;
     }
+  }
+
+  /// A shortcut for the most frequent acknowledgement: a valid PUBACK without a reason code.
+  ///
+  /// @return its packet ID, or 0 if the bytes from `at` to `end` are anything else
+  public static int plainPubackId(byte[] a, int at, int end) {
+    boolean isPlain = end - at == 4 && a[at] == PUBACK_HEADER && a[at + 1] == 2;
+    return isPlain ? Fields.unsignedShort(a, at + 2) : 0;
   }
 
   /// Decodes the PUBACK, PUBREC, PUBREL or PUBCOMP from `at` to `end`. It can come from a client or

@@ -25,8 +25,11 @@ public final class PublishView {
   /// Sets all fields before the properties.
   void onHeader(
       ProtocolVersion version, byte[] array, int start, int end, int topicStart, int topicEnd) {
-    this.version = version;
-    this.array = array;
+    // These rarely change, and with the G1 collector, storing a reference costs a memory fence.
+    if (this.version != version || this.array != array) {
+      this.version = version;
+      this.array = array;
+    }
     this.start = start;
     this.end = end;
     this.topicStart = topicStart;

@@ -36,6 +36,22 @@ class PacketDecoderTest {
         .isEqualTo(length);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "40 02 00 01, 1",
+    "40 02 FF FF, 65535",
+    "40 02 00 00, 0",
+    "42 02 00 01, 0",
+    "50 02 00 01, 0",
+    "40 03 00 01 10, 0",
+    "40 81 00 01, 0"
+  })
+  void only_a_valid_puback_without_a_reason_takes_the_shortcut(String packet, int packetId) {
+    byte[] bytes = hex(packet);
+
+    assertThat(PacketDecoder.plainPubackId(bytes, 0, bytes.length)).isEqualTo(packetId);
+  }
+
   @Test
   void a_packet_over_the_maximum_is_refused_by_its_header_alone() throws Exception {
     byte[] header = hex("30 80 01");

@@ -14,8 +14,9 @@ public final class Counters {
   private final long[] values = new long[Counter.ALL.length + 2 * PADDING];
 
   public void add(Counter counter, long n) {
-    int at = PADDING + counter.ordinal();
-    VALUES.setOpaque(values, at, values[at] + n);
+    // An opaque write would make the compiler reload every field after it. The owner publishes this
+    // plain write with its next volatile one, before it waits.
+    values[PADDING + counter.ordinal()] += n;
   }
 
   public void increment(Counter counter) {

@@ -91,6 +91,11 @@ public record DeviceFacts(
     if (one.isEmpty() || other.isEmpty()) {
       return one.isEmpty() ? other : one;
     }
+    if (one.size() == 1
+        && other.size() == 1
+        && key.apply(one.get(0)).equals(key.apply(other.get(0)))) { // a sensor with one topic
+      return time.applyAsLong(one.get(0)) >= time.applyAsLong(other.get(0)) ? one : other;
+    }
     List<T> all = new ArrayList<>(one);
     all.addAll(other);
     all.sort(Comparator.comparingLong(time).reversed());

@@ -19,7 +19,7 @@ public final class BufferPool {
   private static final int ARRAY_BYTES = 1024;
   private static final int ARRAY_CLASSES = 12; // 1 KiB to 2 MiB
   private static final int CLOSELY_BYTES = 512 * 1024;
-  private static final int SPARE_BYTES_MAX = 2 << 20; // of each class
+  private static final int SPARE_BYTES_MAX = 4 << 20; // of each class
 
   private final byte[] input = new byte[INPUT_BYTES];
   private final ByteBuf output = Unpooled.directBuffer(OUTPUT_BYTES, OUTPUT_BYTES);

@@ -115,14 +115,14 @@ public final class FlowControl {
   }
 
   private InFlight described(Sent sent) {
-    boolean released = sent.state == State.RELEASED;
+    boolean released = sent.is(State.RELEASED);
     boolean stuck =
         loop.nowMillis() - sent.millis >= STUCK_MILLIS
             || !released && pacer.readSince(sent) >= STUCK_MESSAGES;
     return new InFlight(
         sent.sequence,
         sent.packetId,
-        sent.state == State.SENT_QOS_1 ? 1 : 2,
+        sent.is(State.SENT_QOS_1) ? 1 : 2,
         released,
         sent.topic,
         sent.payloadBytes,

@@ -202,7 +202,7 @@ final class QueueSender implements Loop.Buffered {
     Sent holder = window.get(packetId);
     awaitedId = holder == null ? 0 : packetId;
     if (holder != null) {
-      if (holder.state != State.DONE) {
+      if (!holder.is(State.DONE)) {
         renumber(sequence);
       }
       return false;

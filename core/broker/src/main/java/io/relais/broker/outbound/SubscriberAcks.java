@@ -36,7 +36,7 @@ public final class SubscriberAcks {
     if (sent == null) {
       return;
     }
-    if (sent.state != State.SENT_QOS_1) {
+    if (!sent.is(State.SENT_QOS_1)) {
       throw wrongAck(PacketType.PUBACK, packetId, 2);
     }
     outbound.onAcknowledged(sent); // whatever its reason says [MQTT-4.4.0-2] [MQTT-4.8.2-6]
@@ -55,10 +55,10 @@ public final class SubscriberAcks {
       }
       return;
     }
-    if (sent.state == State.SENT_QOS_1) {
+    if (sent.is(State.SENT_QOS_1)) {
       throw wrongAck(PacketType.PUBREC, packetId, 1);
     }
-    if (sent.state == State.RELEASED) {
+    if (sent.is(State.RELEASED)) {
       out.writeAck(PacketType.PUBREL, packetId, 0, version);
       return;
     }
@@ -66,7 +66,7 @@ public final class SubscriberAcks {
       outbound.onAcknowledged(sent);
       return;
     }
-    sent.state = State.RELEASED;
+    sent.enter(State.RELEASED);
     if (!session.isPersistent()) {
       out.writeAck(PacketType.PUBREL, packetId, 0, version); // [MQTT-4.3.3-4]
       return;
@@ -86,14 +86,14 @@ public final class SubscriberAcks {
   public void onPubcomp(int packetId) {
     assert session.loop().inEventLoop();
     Sent sent = unacknowledged(packetId);
-    if (sent != null && sent.state == State.RELEASED) {
+    if (sent != null && sent.is(State.RELEASED)) {
       outbound.onAcknowledged(sent);
     }
   }
 
   private @Nullable Sent unacknowledged(int packetId) {
     Sent sent = window.get(packetId);
-    return sent == null || sent.state == State.DONE ? null : sent;
+    return sent == null || sent.is(State.DONE) ? null : sent;
   }
 
   private static MalformedPacket wrongAck(PacketType ack, int packetId, int qos) {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// messages themselves are in the queue in the store. Those of transient sessions are not kept.
 ///
 /// A busy window keeps the [Sent] object of a finished message in its slot for reuse. So sending
-/// allocates nothing, and in-order acknowledgements read neighboring memory.
+/// allocates nothing, and in-order acknowledgements read neighboring memory. A reused object
+/// usually needs no new references either, each of which would cost a memory fence with G1.
 ///
 /// Owner: the session's loop. Limits: [#IDS] messages. Their memory counts in [LoopBudgets].
 final class Window {
@@ -36,11 +37,19 @@ final class Window {
     long millis;
     int payloadBytes;
     @Nullable String topic; // null: it is not kept here
-    State state = State.DONE;
     int storedBytes; // for QueueSender
-    int number; // these two for Pace
+    int number; // these two for InFlightPacer
     long bytesSoFar;
+    private byte state; // an ordinal
     private @Nullable Sent next; // collision chain. A spare object is always alone in its slot
+
+    boolean is(State wanted) {
+      return state == wanted.ordinal();
+    }
+
+    void enter(State next) {
+      state = (byte) next.ordinal();
+    }
 
     private int heapBytes() {
       return SENT_BYTES + (topic == null ? 0 : SENT_BYTES + 2 * topic.length());
@@ -103,7 +112,7 @@ final class Window {
     }
     Sent sent = slots[slot(packetId)];
     if (sent != null && sent.packetId == 0) {
-      budgets.returnSpare(SENT_BYTES);
+      budgets.returnSpare(sent.heapBytes());
       sent.packetId = packetId;
     } else {
       sent = new Sent();
@@ -111,10 +120,12 @@ final class Window {
       link(sent);
     }
     sent.sequence = sequence;
-    sent.state = state;
+    sent.enter(state);
     sent.millis = millis;
     sent.payloadBytes = payloadBytes;
-    sent.topic = topic;
+    if (sent.topic != topic) {
+      sent.topic = topic;
+    }
     sent.storedBytes = 0;
     size++;
     inFlight++;
@@ -126,7 +137,7 @@ final class Window {
     List<Sent> all = all();
     for (Sent first : slots) {
       if (first != null && first.packetId == 0) {
-        budgets.returnSpare(SENT_BYTES);
+        budgets.returnSpare(first.heapBytes());
       }
     }
     slots = others;
@@ -140,7 +151,7 @@ final class Window {
 
   /// The message is no longer in flight. It keeps its packet ID until [#free].
   void finish(Sent sent) {
-    sent.state = State.DONE;
+    sent.enter(State.DONE);
     inFlight--;
   }
 
@@ -151,13 +162,12 @@ final class Window {
     }
     int slot = slot(sent.packetId);
     boolean isAlone = slots[slot] == sent && sent.next == null;
-    if (!isAlone || slots.length < BUSY_SLOTS || !budgets.takeSpare(SENT_BYTES)) {
+    if (!isAlone || slots.length < BUSY_SLOTS || !budgets.takeSpare(sent.heapBytes())) {
       unlink(sent, slot);
     }
     size--;
     budgets.chargeWindow(-sent.heapBytes());
     sent.packetId = 0;
-    sent.topic = null;
   }
 
   private void unlink(Sent sent, int slot) {
@@ -180,7 +190,7 @@ final class Window {
   /// The oldest first.
   List<Sent> unacknowledged() {
     List<Sent> all = all();
-    all.removeIf(one -> one.state == State.DONE);
+    all.removeIf(one -> one.is(State.DONE));
     all.sort(Comparator.comparingLong(one -> one.sequence));
     return all;
   }

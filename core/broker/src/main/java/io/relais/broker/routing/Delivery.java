@@ -14,10 +14,15 @@ import io.relais.protocol.PublishView;
 import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.table.ByteWriter;
+import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The message that a loop is currently handling. It is encoded only once for each MQTT version and
 /// kind of QoS, however many subscribers get it. The loop uses the same object for all messages.
+///
+/// With the G1 collector, storing a reference in a long-lived object costs a memory fence. So a
+/// PUBLISH stores only the references that differ from those of the previous message.
 ///
 /// Owner: the loop. The arrays that it refers to are valid until the next message.
 public final class Delivery {
@@ -35,7 +40,6 @@ public final class Delivery {
 
   // The parts of the message.
   private byte[] topicArray = NONE;
-  private int topicStart;
   private int topicLength;
   private byte[] propertyArray = NONE;
   private int propertyStart;
@@ -49,7 +53,9 @@ public final class Delivery {
   private boolean retain;
   private long expiresAtMillis;
   private @Nullable String publisher;
-  private @Nullable PublishView frame; // the received packet, if it can be forwarded unchanged
+  private @Nullable Route route; // that the topic and the meters were taken from
+  private @Nullable PublishView frame; // the last received packet
+  private boolean forwardsFrame; // that packet is the current message, and needs no changes
   private @Nullable Message message;
   private @Nullable ByteBuf shared; // the payload, for all outboxes at once
   private boolean sentStraight; // one subscriber got the payload directly from its array
@@ -64,6 +70,7 @@ public final class Delivery {
   private final int[] frameStart = new int[FORMS];
   private final int[] headLength = new int[FORMS]; // all before the payload; 0: not made yet
   private final int[] idAt = new int[FORMS]; // from the start of the frame
+  private boolean hasLargeScratch;
 
   /// @param loop its index
   Delivery(Counters counters, int loop) {
@@ -104,24 +111,29 @@ public final class Delivery {
       long expiresAtMillis,
       long nowMillis) {
     end();
-    this.topic = route.topic();
-    this.meters = route.meters();
-    this.topicArray = route.topicBytes();
-    this.topicStart = 0;
-    this.topicLength = topicArray.length;
-    this.payloadArray = view.array();
+    if (this.route != route || !Objects.equals(this.publisher, publisher)) {
+      this.route = route;
+      this.publisher = publisher;
+      this.topic = route.topic();
+      this.meters = route.meters();
+      this.topicArray = route.topicBytes();
+      this.topicLength = topicArray.length;
+    }
+    byte[] array = view.array();
+    if (frame != view || payloadArray != array || propertyArray != array) {
+      frame = view;
+      payloadArray = array;
+      propertyArray = array;
+    }
     this.payloadStart = view.payloadStart();
     this.payloadLength = view.end() - view.payloadStart();
     this.qos = view.qos();
     this.retain = view.retain();
     this.expiresAtMillis = expiresAtMillis;
     this.nowMillis = nowMillis;
-    this.publisher = publisher;
-    this.message = null;
     clearFrames();
     boolean aliased = view.topicAlias() != 0;
     if (!aliased && view.messageExpirySeconds() < 0) {
-      propertyArray = view.array();
       propertyStart = view.propertiesStart();
       propertyLength = view.propertiesEnd() - view.propertiesStart();
     } else {
@@ -134,10 +146,12 @@ public final class Delivery {
       propertyStart = 0;
     }
     if (namesTopic && !aliased) {
-      frame = view;
+      forwardsFrame = true;
       // The packet can be sent as it is to subscribers with the same version and kind of QoS.
       int form = form(view.version().isV5(), qos > 0);
-      frames[form] = view.array();
+      if (frames[form] != array) {
+        frames[form] = array;
+      }
       frameStart[form] = view.start();
       headLength[form] = view.payloadStart() - view.start();
       idAt[form] = qos > 0 ? view.packetIdStart() - view.start() : 0;
@@ -147,10 +161,10 @@ public final class Delivery {
   /// Starts with a message from the store or a backlog.
   public void begin(Message message, long nowMillis) {
     end();
+    this.route = null;
     this.topic = message.topic();
     this.meters = meters(message);
     this.topicArray = message.topicBytes();
-    this.topicStart = 0;
     this.topicLength = topicArray.length;
     this.propertyArray = message.properties();
     this.propertyStart = 0;
@@ -191,24 +205,25 @@ public final class Delivery {
 
   private void clearFrames() {
     sentStraight = false;
-    for (int i = 0; i < FORMS; i++) {
-      headLength[i] = 0;
-      if (scratch[i].length > SCRATCH_KEPT_MAX) {
-        scratch[i] = NONE;
-      }
+    Arrays.fill(headLength, 0);
+    if (hasLargeScratch) {
+      hasLargeScratch = false;
+      Arrays.fill(scratch, NONE);
     }
   }
 
-  /// Releases the arrays, because the loop reuses them.
+  /// Ends the current message, and releases its arrays if they are large.
   public void end() {
     if (unmounted != null) {
       unmounted.end();
     }
     message = null;
-    frame = null;
+    forwardsFrame = false;
     trace = null;
-    payloadArray = NONE;
-    propertyArray = NONE;
+    if (payloadArray.length > SCRATCH_KEPT_MAX || propertyArray.length > SCRATCH_KEPT_MAX) {
+      payloadArray = NONE;
+      propertyArray = NONE;
+    }
     if (shared != null) {
       shared.release();
       shared = null;
@@ -250,7 +265,7 @@ public final class Delivery {
 
   /// The packet as it was received; null if it cannot be sent on unchanged.
   @Nullable PublishView frame() {
-    return frame;
+    return forwardsFrame ? frame : null;
   }
 
   public @Nullable String publisher() {
@@ -281,7 +296,7 @@ public final class Delivery {
   }
 
   private static byte[] copy(byte[] array, int start, int length) {
-    return length == 0 ? NONE : java.util.Arrays.copyOfRange(array, start, start + length);
+    return length == 0 ? NONE : Arrays.copyOfRange(array, start, start + length);
   }
 
   /// Writes the PUBLISH for a subscriber without identifiers or topic aliases.
@@ -303,8 +318,9 @@ public final class Delivery {
     boolean copies = payloadLength < SHARED_MIN;
     int at = out.room(copies ? length : head);
     byte[] to = out.array();
-    System.arraycopy(frames[form], frameStart[form], to, at, head);
-    if (copies) {
+    boolean isOnePiece = copies && frames[form] == payloadArray; // the received packet
+    System.arraycopy(frames[form], frameStart[form], to, at, isOnePiece ? length : head);
+    if (copies && !isOnePiece) {
       System.arraycopy(payloadArray, payloadStart, to, at + head, payloadLength);
     }
     to[at] = header(qos, retain, dup);
@@ -370,7 +386,7 @@ public final class Delivery {
     to[at++] = header(qos, retain, dup);
     at = PacketEncoder.writeVariable(to, at, remaining);
     at = PacketEncoder.writeShort(to, at, topicBytes);
-    System.arraycopy(topicArray, topicStart, to, at, topicBytes);
+    System.arraycopy(topicArray, 0, to, at, topicBytes);
     at += topicBytes;
     if (qos > 0) {
       at = PacketEncoder.writeShort(to, at, packetId);
@@ -458,12 +474,13 @@ public final class Delivery {
     int head = 1 + PacketEncoder.variableSize(remaining) + remaining - payloadLength;
     if (scratch[form].length < head) {
       scratch[form] = new byte[Math.max(1024, head + (head >> 1))];
+      hasLargeScratch |= scratch[form].length > SCRATCH_KEPT_MAX;
     }
     byte[] to = scratch[form];
     int at = 1;
     at = PacketEncoder.writeVariable(to, at, remaining);
     at = PacketEncoder.writeShort(to, at, topicLength);
-    System.arraycopy(topicArray, topicStart, to, at, topicLength);
+    System.arraycopy(topicArray, 0, to, at, topicLength);
     at += topicLength;
     idAt[form] = at;
     at += withId ? 2 : 0;

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the loop.
 public final class PublishTracing {
+  private static final String NO_RULES = "there are no rules, so everybody may publish";
   public static final String OTHER_POLICY = "a policy beside the rules decides";
 
   private final Loop loop;
@@ -134,9 +135,7 @@ public final class PublishTracing {
     Client client = session.client();
     Rules rules = session.rules();
     if (rules == null) {
-      return session.policy().isOpen()
-          ? "there are no rules, so everybody may publish"
-          : OTHER_POLICY;
+      return session.policy().isOpen() ? NO_RULES : OTHER_POLICY;
     }
     Rules.Decision decision =
         rules.onPublish(client, message.topic(), message.qos(), message.retain());
@@ -148,11 +147,11 @@ public final class PublishTracing {
   /// Names the rule that decided.
   public static String decided(Rules rules, Rules.Decision decision, Client client) {
     List<Rule> all = rules.rules();
+    if (decision.index() < 0 && !decision.allowed()) {
+      return "no rule matches, so this is denied";
+    }
     if (decision.index() < 0) {
-      return decision.allowed()
-          ? "there are no rules%s, so everybody may publish"
-              .formatted(all.isEmpty() ? "" : " about that")
-          : "no rule matches, so this is denied";
+      return all.isEmpty() ? NO_RULES : "there are no rules about that, so everybody may publish";
     }
     Rule rule = all.get(decision.index());
     return "rule %d of %d decides%s: %s %s%s"

@@ -4,6 +4,7 @@ import io.relais.broker.access.Client;
 import io.relais.protocol.PacketText;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.ReasonCode;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -166,8 +167,10 @@ public final class MessageTrace {
   }
 
   private static String reason(ReasonCode reason) {
-    return "0x%02X %s"
-        .formatted(reason.code(), reason.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+    return "0x"
+        + HexFormat.of().withUpperCase().toHexDigits((byte) reason.code())
+        + " "
+        + reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   /// The message was sent to a subscriber.

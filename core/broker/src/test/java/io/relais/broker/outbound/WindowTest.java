@@ -71,7 +71,8 @@ class WindowTest {
 
   @Test
   void a_busy_window_uses_its_objects_again_within_the_budget_and_a_quiet_one_keeps_none() {
-    var forForty = new LoopBudgets(128 * 40 * 64, 1);
+    int spareBytes = 64 + 66; // a spare object keeps its topic
+    var forForty = new LoopBudgets(128L * 40 * spareBytes, 1);
     var quiet = new Window(forForty);
     var busy = new Window(forForty);
     List<Window.Sent> few = sendAndAcknowledge(quiet, 0, 4);
@@ -83,7 +84,7 @@ class WindowTest {
     assertThat(forForty.takeSpare(1)).isFalse();
 
     busy.end();
-    assertThat(forForty.takeSpare(40 * 64)).isTrue();
+    assertThat(forForty.takeSpare(40 * spareBytes)).isTrue();
     assertThat(forForty.takeSpare(1)).isFalse();
   }
 
