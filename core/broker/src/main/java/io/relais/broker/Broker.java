@@ -110,7 +110,10 @@ public final class Broker implements AutoCloseable {
     IoHandlerFactory io = node.usesEpoll() ? Sockets.ioHandlers() : NioIoHandler.newFactory();
     acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("relais-accept"), io);
     group =
-        new MultiThreadIoEventLoopGroup(node.loops(), new DefaultThreadFactory("relais-loop"), io);
+        new MultiThreadIoEventLoopGroup(
+            node.loops(),
+            new DefaultThreadFactory("relais-loop"),
+            node.usesEpoll() ? Sockets.withDirectReads(io) : io);
     var sessionRegistry = new SessionRegistry(store);
     var drops = new Drops();
     var rules = new LiveRules(policy);

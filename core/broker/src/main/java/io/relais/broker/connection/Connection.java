@@ -18,6 +18,7 @@ import io.relais.broker.client.PauseReason;
 import io.relais.broker.connection.Lifecycle.Phase;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Cause;
+import io.relais.broker.listener.DirectReads;
 import io.relais.broker.listener.Peer;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.Outbox;
@@ -52,7 +53,8 @@ import org.slf4j.LoggerFactory;
 /// - [Lifecycle] ends the connection.
 ///
 /// Owner: its loop. Limits: [Deadlines], and the limits of these types.
-public final class Connection extends ChannelInboundHandlerAdapter implements SessionConnection {
+public final class Connection extends ChannelInboundHandlerAdapter
+    implements SessionConnection, DirectReads.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /// How long the store may be unresponsive before clients are refused.
@@ -152,9 +154,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
     ByteBuf in = (ByteBuf) received;
     try {
       if (!life.isOver()) {
-        loop.updateTime();
-        loop.counters().add(Counter.BYTES_RECEIVED, in.readableBytes());
-        reader.read(in);
+        onInput(in);
       }
     } finally {
       in.release();
@@ -163,8 +163,25 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
+    onInputComplete();
+  }
+
+  @Override
+  public boolean isReading() {
+    return life.isOpen() && !reader.isPaused() && !reader.hasEnded();
+  }
+
+  @Override
+  public void onInput(ByteBuf in) {
+    loop.updateTime();
+    loop.counters().add(Counter.BYTES_RECEIVED, in.readableBytes());
+    reader.read(in);
+  }
+
+  @Override
+  public void onInputComplete() {
     assert loop.inEventLoop();
-    if (!life.isOpen() || reader.isPaused() || reader.hasEnded()) {
+    if (!isReading()) {
       return;
     }
     if (outbox().isFullOfAnswers()) {
@@ -232,13 +249,23 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Se
       onPacketBeforeConnack(array, at, end);
       return;
     }
-    int type = array[at] >> 4 & 15;
-    if (type == PacketType.PUBLISH.number()) {
+    int acknowledged = PacketDecoder.plainPubackId(array, at, end);
+    if (acknowledged != 0) {
+      session.outbound().acks().onPuback(acknowledged);
+    } else if ((array[at] >> 4 & 15) == PacketType.PUBLISH.number()) {
       PublishView view = parts.buffers().publishView();
       PacketDecoder.publish(replies.version(), Sender.CLIENT, array, at, end, view);
       session.inbound().accept(view);
       reader.onPublish(end - at);
-    } else if (type >= PacketType.PUBACK.number() && type <= PacketType.PUBCOMP.number()) {
+    } else {
+      onOtherPacket(session, array, at, end);
+    }
+  }
+
+  private void onOtherPacket(Session session, byte[] array, int at, int end)
+      throws MalformedPacket {
+    int type = array[at] >> 4 & 15;
+    if (type >= PacketType.PUBACK.number() && type <= PacketType.PUBCOMP.number()) {
       AckView ack = parts.buffers().ackView();
       PacketDecoder.ack(replies.version(), array, at, end, ack);
       onAck(session, ack);

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFactory;
 import io.netty.channel.DefaultChannelId;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -45,6 +46,14 @@ public final class Sockets {
   /// The event loops use epoll on Linux, and NIO elsewhere.
   public static IoHandlerFactory ioHandlers() {
     return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+  }
+
+  /// For the event loops of clients: adds [DirectReads] if the handlers use epoll.
+  public static IoHandlerFactory withDirectReads(IoHandlerFactory handlers) {
+    return executor -> {
+      IoHandler handler = handlers.newHandler(executor);
+      return handler instanceof EpollIoHandler ? new DirectReads(handler) : handler;
+    };
   }
 
   static ChannelFactory<ServerChannel> serverChannels(
