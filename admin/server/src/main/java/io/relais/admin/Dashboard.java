@@ -11,6 +11,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.JarURLConnection;
+import java.net.URL;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -138,8 +141,11 @@ final class Dashboard implements WebServer.Handler {
     if (list != null) {
       new String(list, UTF_8).lines().forEach(names::add);
     }
+    JarFile jar = jarOf(classes.getResource(FOLDER + LIST));
     for (String name : names) {
-      if (classes.getResource(FOLDER + name) == null) {
+      // The class loader would search all jars for each of the hundreds of files.
+      boolean isInJar = jar != null && jar.getEntry(FOLDER + name) != null;
+      if (!isInJar && classes.getResource(FOLDER + name) == null) {
         throw new IOException(
             "The dashboard was not built completely: %s refers to %s, which is missing"
                 .formatted(LIST, name));
@@ -178,6 +184,15 @@ final class Dashboard implements WebServer.Handler {
     Form form = Form.of(bytes);
     read.put(name, form);
     return form;
+  }
+
+  /// The jar is shared with the class loader, so it must stay open.
+  private static @Nullable JarFile jarOf(@Nullable URL resource) throws IOException {
+    return resource != null
+            && resource.openConnection() instanceof JarURLConnection inJar
+            && inJar.getUseCaches()
+        ? inJar.getJarFile()
+        : null;
   }
 
   private static byte @Nullable [] read(ClassLoader classes, String name) throws IOException {

@@ -52,7 +52,8 @@ final class StartupCache {
                     TRAINING,
                     cache.toString()));
         command.addAll(RelaisProcess.java());
-        command.addAll(List.of("-cp", classPath));
+        // These processes do not use the optimizing compiler, so they need no profiles.
+        command.addAll(List.of("-Drelais.training.short=true", "-cp", classPath));
         Commands.run(command.toArray(String[]::new));
       }
       return List.of("-XX:AOTCache=" + cache);

@@ -20,7 +20,11 @@ final class Failures implements IExecutionExceptionHandler {
 
   @Override
   public int handleExecutionException(Exception thrown, CommandLine command, ParseResult parsed) {
-    PrintWriter err = command.getErr();
+    return report(thrown, command.getErr());
+  }
+
+  /// @return the exit code
+  static int report(Exception thrown, PrintWriter err) {
     int code =
         switch (thrown) {
           case InvalidConfiguration invalid -> {

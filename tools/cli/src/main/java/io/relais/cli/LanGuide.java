@@ -19,7 +19,7 @@ final class LanGuide {
   static void print(Relais node, PrintWriter out) {
     out.println();
     List<InetAddress> own = ownAddresses(out);
-    String http = StartCommand.scheme(node.isApiSecure());
+    String http = NodeProcess.scheme(node.isApiSecure());
     out.println("Dashboard:  " + urls(http, node.api(), "/", own, "admin.bind"));
     for (Relais.Serving one : node.serving()) {
       if (one.address() instanceof InetSocketAddress at) {
@@ -106,7 +106,7 @@ final class LanGuide {
   }
 
   private static String addUser(Relais node) {
-    String url = StartCommand.scheme(node.isApiSecure()) + local(node.api());
+    String url = NodeProcess.scheme(node.isApiSecure()) + local(node.api());
     return "relais ctl users add NAME"
         + (url.equals("http://127.0.0.1:18083") ? "" : " --url " + url);
   }

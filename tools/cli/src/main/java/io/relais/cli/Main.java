@@ -56,7 +56,8 @@ public final class Main implements Callable<Integer> {
   }
 
   public static void main(String... arguments) {
-    System.exit(commandLine(arguments).execute(arguments));
+    ConfigurationOptions start = PlainStart.parse(arguments);
+    System.exit(start != null ? PlainStart.run(start) : commandLine(arguments).execute(arguments));
   }
 
   /// The command with those subcommands that `arguments` may need: reading the options of all of

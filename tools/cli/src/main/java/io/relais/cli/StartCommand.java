@@ -1,32 +1,13 @@
 package io.relais.cli;
 
-import io.relais.server.Relais;
-import io.relais.server.config.HostPort;
-import io.relais.server.config.ListenerConfiguration;
-import io.relais.server.config.Loaded;
-import io.relais.server.config.Transport;
-import io.relais.server.log.StderrLog;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.net.InetSocketAddress;
-import java.security.Security;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /// `relais start`: runs a node in the foreground until a signal ends it.
-///
-/// Owner: the main thread starts the node and waits; the JVM's shutdown thread closes it.
 @Command(
     name = "start",
     mixinStandardHelpOptions = true,
@@ -38,129 +19,6 @@ final class StartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    shortenDnsCache();
-    Loaded loaded = options.load();
-    StderrLog.follow(loaded.configuration().log());
-    Logger log = LoggerFactory.getLogger("io.relais.Start");
-    loaded.warnings().forEach(log::warn);
-
-    CountDownLatch broken = new CountDownLatch(1);
-    AtomicReference<Throwable> failure = new AtomicReference<>();
-    PrintWriter err = spec.commandLine().getErr();
-    Relais node =
-        Relais.start(
-            loaded,
-            Relais.Extensions.NONE,
-            Version.withCommit(),
-            cause -> {
-              if (Relais.isUrgent(cause)) {
-                halt(cause, err);
-              }
-              failure.set(cause);
-              broken.countDown();
-            });
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> end(node, failure.get(), err), "relais-end"));
-
-    HangUp.calls(
-        () -> {
-          node.reload();
-          Systemd.notifyReloaded(node.reloadProblem());
-        });
-
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(readyMessage(node.serving(), node.api(), node.isApiSecure()));
-    if (options.lan) {
-      LanGuide.print(node, out);
-    } else {
-      out.println("Dashboard (open it on this machine): " + dashboard(node));
-      if (node.firstSignIn() != null) {
-        out.println(node.firstSignIn());
-      }
-    }
-    out.flush();
-    Systemd.notifyReady();
-    Heartbeat.start(node::isReady);
-    broken.await();
-    return Failures.FAILED;
-  }
-
-  /// By default, Java remembers an address for 30 seconds. Nodes in containers change theirs with
-  /// each start. This must run before the first name is looked up.
-  private static void shortenDnsCache() {
-    if (Security.getProperty("networkaddress.cache.ttl") == null) {
-      Security.setProperty("networkaddress.cache.ttl", "3");
-      Security.setProperty("networkaddress.cache.negative.ttl", "1");
-    }
-  }
-
-  /// Ends the JVM itself: after a signal its own exit code would be 128 and the signal's number,
-  /// and a clean end is 0.
-  ///
-  /// @param failure why the state cannot be kept any more; null: all is well
-  private static void end(Relais node, @Nullable Throwable failure, PrintWriter err) {
-    try {
-      node.close();
-    } finally {
-      halt(failure, err);
-    }
-  }
-
-  private static void halt(@Nullable Throwable failure, PrintWriter err) {
-    boolean isBroken = failure != null && !Relais.isRemoval(failure);
-    if (failure != null) {
-      String why = isBroken ? "stopped, because it can no longer store what it acknowledges: " : "";
-      err.println("relais: " + why + failure.getMessage());
-      err.flush();
-    }
-    Runtime.getRuntime().halt(isBroken ? Failures.FAILED : 0);
-  }
-
-  private static String dashboard(Relais node) {
-
-    return scheme(node.isApiSecure()) + LanGuide.local(node.api()) + "/";
-  }
-
-  static String scheme(boolean secure) {
-    return secure ? "https://" : "http://";
-  }
-
-  /// One line, whose beginning others wait for.
-  static String readyMessage(List<Relais.Serving> serving, InetSocketAddress api, boolean secure) {
-    List<String> all = new ArrayList<>();
-    List<String> local = new ArrayList<>();
-    for (Relais.Serving one : serving) {
-      all.add(url(one));
-      if (one.listener().isLocal()) {
-        local.add(url(one));
-      }
-    }
-    String admin = scheme(secure) + new HostPort(api.getAddress().getHostAddress(), api.getPort());
-    all.add(admin);
-    if (api.getAddress().isLoopbackAddress()) {
-      local.add(admin);
-    }
-    String where = String.join(", ", all);
-    if (local.isEmpty()) {
-      return "Relais is ready on " + where;
-    }
-    return "Relais is ready on %s (%s loopback: not reachable from other machines)"
-        .formatted(
-            where,
-            local.size() == all.size()
-                ? "all of it"
-                : String.join(", ", local) + (local.size() == 1 ? " is" : " are"));
-  }
-
-  private static String url(Relais.Serving serving) {
-    ListenerConfiguration listener = serving.listener();
-    String transport = listener.transport().name().toLowerCase(Locale.ROOT).replace('_', '-');
-    if (listener.transport() == Transport.UNIX
-        || !(serving.address() instanceof InetSocketAddress address)) {
-      return transport + "://" + listener.bind();
-    }
-    // The host as it was written, the port as it became.
-    HostPort reached = new HostPort(listener.hostPort().host(), address.getPort());
-    return transport + "://" + reached + listener.path();
+    return NodeProcess.run(options, spec.commandLine().getOut(), spec.commandLine().getErr());
   }
 }

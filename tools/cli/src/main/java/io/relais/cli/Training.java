@@ -27,6 +27,12 @@ final class Training {
   private static final int LAST_PORT = 18_000;
   private static final int ATTEMPTS_MAX = 100;
 
+  /// Enough for the JVM's quick compiler.
+  private static final int FEW_MESSAGES = 600;
+
+  /// Enough for the optimizing compiler, see `Tier4InvocationThreshold` in `jvm.options`.
+  private static final int MANY_MESSAGES = 64_000;
+
   private Training() {}
 
   /// @param arguments `node`, or `cluster` for a cluster as well
@@ -34,8 +40,10 @@ final class Training {
     var training =
         new FutureTask<>(
             () -> {
-              runNode();
-              if (arguments[0].equals("cluster")) {
+              boolean isCluster = arguments[0].equals("cluster");
+              // In a cluster, messages take other branches, so early optimization would be wasted.
+              runNode(!isCluster && !Boolean.getBoolean("relais.training.short"));
+              if (isCluster) {
                 runCluster();
               }
               return 0;
@@ -48,12 +56,31 @@ final class Training {
     }
   }
 
-  private static void runNode() throws IOException, ExecutionException, InterruptedException {
+  /// @param optimizes whether to send so many messages that the JVM optimizes their path
+  private static void runNode(boolean optimizes)
+      throws IOException, ExecutionException, InterruptedException {
     Main.commandLine("start").parseArgs("start", "--set=store=disk");
+    var _ = PlainStart.parse("start");
     Files.writeString(Path.of("users"), TrainingFleet.PASSWORD_FILE);
     try (Relais single = start("data=single", "authentication.password-file=users").get()) {
+      System.out.println(NodeProcess.readyMessage(single.serving(), single.api(), false));
       TrainingFleet.visit(port(single));
+      sendMessages(port(single), optimizes);
       run("ctl clients -n 1 --url http://127.0.0.1:" + single.api().getPort());
+    }
+  }
+
+  private static void sendMessages(int port, boolean optimizes) throws IOException {
+    try (var traffic = new TrainingTraffic(port, false)) {
+      traffic.broadcast(FEW_MESSAGES); // takes all branches before any of them is optimized
+      traffic.sendInPairs(FEW_MESSAGES);
+      if (optimizes) {
+        traffic.broadcast(MANY_MESSAGES);
+        traffic.sendInPairs(MANY_MESSAGES);
+      }
+    }
+    try (var traffic = new TrainingTraffic(port, true)) {
+      traffic.sendInPairs(FEW_MESSAGES);
     }
   }
 

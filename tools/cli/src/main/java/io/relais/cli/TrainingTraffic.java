@@ -1,0 +1,177 @@
+package io.relais.cli;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The messages of [Training]: many clients that each get one message at a time.
+///
+/// The startup cache records which methods the JVM has compiled, and their profiles. A node then
+/// compiles these methods early, and skips the slow code that would collect the profiles again. A
+/// branch that the training never takes is compiled only later, so the clients differ in version,
+/// QoS and payload size.
+///
+/// The clients encode their packets only once. Otherwise a node would also optimize their code.
+///
+/// Owner: one thread.
+final class TrainingTraffic implements AutoCloseable {
+  private static final int PAIRS = 60;
+  private static final int GROUP_MEMBERS = 3;
+  private static final String BROADCAST_TOPIC = "commands/all";
+  private static final int SMALL_PAYLOAD_BYTES = 20;
+  private static final int LARGE_PAYLOAD_BYTES = 200;
+
+  private final List<Client> publishers = new ArrayList<>();
+  private final List<Client> subscribers = new ArrayList<>();
+
+  /// @param persistent whether the subscribers have persistent sessions
+  TrainingTraffic(int port, boolean persistent) throws IOException {
+    for (int pair = 0; pair < PAIRS; pair++) {
+      var publisher = new Client(port, pair % 2 == 0);
+      publishers.add(publisher);
+      publisher.connect("publisher-" + pair, false);
+      var subscriber = new Client(port, pair % 2 == 0 || pair % 5 == 0);
+      subscribers.add(subscriber);
+      subscriber.connect("subscriber-" + pair, persistent);
+      subscriber.subscribe(pair < GROUP_MEMBERS ? "$share/group/" + topic(pair) : topic(pair));
+      subscriber.subscribe(BROADCAST_TOPIC);
+    }
+  }
+
+  /// Sends each message to all subscribers.
+  void broadcast(int deliveries) throws IOException {
+    for (int i = 0; i < deliveries / PAIRS; i++) {
+      Client publisher = publishers.get(i % PAIRS);
+      publisher.publish(
+          publisher.encodePublish(BROADCAST_TOPIC, qos(i), SMALL_PAYLOAD_BYTES), qos(i));
+      for (Client subscriber : subscribers) {
+        subscriber.receive(qos(i));
+      }
+    }
+  }
+
+  /// Sends each message to one subscriber.
+  void sendInPairs(int messages) throws IOException {
+    byte[][][] packets = new byte[PAIRS][2][]; // by pair and QoS
+    for (int pair = 0; pair < PAIRS; pair++) {
+      int payloadBytes = pair % 3 == 0 ? LARGE_PAYLOAD_BYTES : SMALL_PAYLOAD_BYTES;
+      for (int qos = 0; qos <= 1; qos++) {
+        packets[pair][qos] = publishers.get(pair).encodePublish(topic(pair), qos, payloadBytes);
+      }
+    }
+    for (int i = 0; i < messages; i++) {
+      int pair = i % PAIRS;
+      publishers.get(pair).publish(packets[pair][qos(i)], qos(i));
+      subscribers.get(pair).receive(qos(i));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (int pair = 0; pair < PAIRS; pair++) {
+      publishers.get(pair).socket.close();
+      subscribers.get(pair).socket.close();
+    }
+  }
+
+  private static int qos(int message) {
+    return message % 7 == 0 ? 0 : 1;
+  }
+
+  private static String topic(int pair) {
+    return "sensors/" + pair + "/state";
+  }
+
+  private static final class Client {
+    private static final long SESSION_SECONDS = 3_600;
+
+    private final Socket socket;
+    private final byte[] input = new byte[2 * LARGE_PAYLOAD_BYTES];
+    private final ProtocolVersion version;
+
+    Client(int port, boolean isV5) throws IOException {
+      socket = new Socket(InetAddress.getLoopbackAddress(), port);
+      socket.setTcpNoDelay(true);
+      version = isV5 ? ProtocolVersion.MQTT_5 : ProtocolVersion.MQTT_3_1_1;
+    }
+
+    /// Logs in as the user of [TrainingFleet#PASSWORD_FILE].
+    void connect(String clientId, boolean persistent) throws IOException {
+      Properties properties =
+          persistent && version.isV5()
+              ? Properties.builder().add(Property.SESSION_EXPIRY_INTERVAL, SESSION_SECONDS).build()
+              : Properties.NONE;
+      byte[] password = {'p'};
+      send(
+          new Packet.Connect(
+              version, false, !persistent, 0, properties, clientId, null, "u", password));
+      var _ = read(PacketType.CONNACK);
+    }
+
+    void subscribe(String filter) throws IOException {
+      var subscription = new Packet.Subscription(filter, 1, false, false, 0);
+      send(new Packet.Subscribe(1, Properties.NONE, List.of(subscription)));
+      var _ = read(PacketType.SUBACK);
+    }
+
+    byte[] encodePublish(String topic, int qos, int payloadBytes) {
+      int packetId = qos == 0 ? 0 : 1;
+      byte[] payload = new byte[payloadBytes];
+      return encode(
+          new Packet.Publish(false, qos, false, topic, packetId, Properties.NONE, payload));
+    }
+
+    void publish(byte[] packet, int qos) throws IOException {
+      socket.getOutputStream().write(packet);
+      if (qos > 0) {
+        var _ = read(PacketType.PUBACK);
+      }
+    }
+
+    void receive(int qos) throws IOException {
+      int body = read(PacketType.PUBLISH);
+      if (qos > 0) {
+        int id = body + 2 + input[body + 1]; // the packet ID follows the topic
+        byte[] puback = {(byte) PacketType.PUBACK.headerByte(), 2, input[id], input[id + 1]};
+        socket.getOutputStream().write(puback);
+      }
+    }
+
+    private void send(Packet packet) throws IOException {
+      socket.getOutputStream().write(encode(packet));
+    }
+
+    private byte[] encode(Packet packet) {
+      byte[] bytes = new byte[PacketEncoder.size(packet, version)];
+      PacketEncoder.write(packet, version, bytes, 0);
+      return bytes;
+    }
+
+    /// Reads the only packet that is in flight. Its Remaining Length has one or two bytes.
+    ///
+    /// @return the position of its variable header in [#input]
+    private int read(PacketType expected) throws IOException {
+      int length = 0;
+      while (length < 3 || length < packetBytes()) {
+        int more = socket.getInputStream().read(input, length, input.length - length);
+        if (more <= 0 || (input[0] >> 4 & 15) != expected.number()) {
+          throw new IOException("the node did not send the expected " + expected);
+        }
+        length += more;
+      }
+      return input[1] < 0 ? 3 : 2;
+    }
+
+    private int packetBytes() {
+      return input[1] < 0 ? 3 + (input[1] & 0x7F) + (input[2] << 7) : 2 + input[1];
+    }
+  }
+}
