@@ -171,7 +171,10 @@ public final class AdminServer implements AdminListener {
     metrics.add(api.refusals());
     pulse =
         new MetricsSampler(
-            broker, new Measures(broker), List.of(topics, queues, members, watches), node.clock());
+            broker,
+            new Measures(broker, node.clock()),
+            List.of(topics, queues, members, watches),
+            node.clock());
     serve(routes(watches, topics, loopback && settings.password() == null), proxies, dashboard);
 
     var unused = timer.scheduleWithFixedDelay(this::sweepTraces, 1, 1, TimeUnit.HOURS);

@@ -107,10 +107,10 @@ public final class ReplayStreams {
       return;
     }
     List<StreamState> streams = store.replayStreams().all();
-    ClusterView cluster = store.cluster();
     if (streams.isEmpty() || !store.leads()) {
       return;
     }
+    ClusterView cluster = store.cluster();
     Set<String> gone = new HashSet<>();
     streams.forEach(stream -> gone.addAll(stream.wanted().keySet()));
     gone.remove(self());

@@ -39,7 +39,9 @@ final class ClusterMember {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
 
   /// How often [#watch] must be called.
-  static final Duration WATCH_PERIOD = Duration.ofMillis(200);
+  static final Duration WATCH_PERIOD = Duration.ofMillis(500); // as often as the others are queried
+
+  private static final Duration START_WATCH_PERIOD = Duration.ofMillis(200);
 
   /// The parts that exist while both the data and the log are open.
   record Open(NodeState state, Requests requests, ReplicatedOrder order, ClusterControl control) {}
@@ -86,7 +88,7 @@ final class ClusterMember {
     this.monitor = new HealthMonitor(settings.data(), members, clock);
     var consent = new LeaderRequest(() -> askLeader(Change.STEP_ASIDE), clock);
     this.stepAside = new StepAside(new Leaver(), consent, clock);
-    this.watches = new Interval(clock, WATCH_PERIOD);
+    this.watches = new Interval(clock, START_WATCH_PERIOD);
     this.isRepairing = machine.hasDataSetAside();
     // From here on, other nodes call the duties.
     this.peers = machine.connect(duties, addresses);
@@ -103,7 +105,7 @@ final class ClusterMember {
     if (watches.tryStart()) {
       watch();
     }
-    return monitor.isStopping() ? WATCH_PERIOD : startup.step();
+    return monitor.isStopping() ? START_WATCH_PERIOD : startup.step();
   }
 
   /// Null until the start has finished.

@@ -91,7 +91,7 @@ public final class ClusterNode {
             settings, () -> member.situation(external == null ? null : external.waitsFor()), clock);
     try {
       ClusterMember.Open open = start(member);
-      Threads.light().name("relais-health").start(() -> watchHealth(member, peers));
+      Thread.ofPlatform().daemon().name("relais-health").start(() -> watchHealth(member, peers));
       return new Store(
           settings.node(),
           open.state(),

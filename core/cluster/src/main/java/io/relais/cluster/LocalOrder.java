@@ -25,7 +25,7 @@ final class LocalOrder implements Order {
   /// written. Wills and delayed messages count when they are published.
   private static final long BATCH_BYTES = NodeState.BATCH_BYTES;
 
-  private static final long IDLE_MILLIS_MAX = 100;
+  private static final long IDLE_MILLIS_MAX = 1_000;
 
   private final NodeState own;
   private final State state;

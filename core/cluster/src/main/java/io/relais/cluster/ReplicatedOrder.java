@@ -56,7 +56,10 @@ final class ReplicatedOrder implements Order {
   /// While commands of this node wait, or are on their way and may have to be sent again.
   private static final long SENT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  /// While this node may soon have to send an entry without commands.
+  private static final long DUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final long IDLE_MILLIS = 500;
 
   /// How long a command may wait for others if no client is waiting for it. An entry costs far more
   /// than the commands in it.
@@ -351,7 +354,15 @@ final class ReplicatedOrder implements Order {
 
   /// The time until the next step, unless an entry or a request arrives.
   long pauseNanos() {
-    return sent != null || !gathered.isEmpty() ? SENT_NANOS : IDLE_NANOS;
+    if (sent != null || !gathered.isEmpty() || !arrived.isEmpty()) {
+      return SENT_NANOS;
+    }
+    boolean isDueSoon =
+        leader == null
+            || state.nextDueMillis() <= own.logTimeMillis() + IDLE_MILLIS
+            || state.awaitsBatchOf(node)
+            || check.owesReport();
+    return isDueSoon ? DUE_NANOS : TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS);
   }
 
   /// Whether it is useless to wait for the log, for example because all nodes stop together.

@@ -54,7 +54,9 @@ final class Requests {
 
   /// Waits for requests, but not longer than this. Called by the applier.
   void await(long nanos) {
-    LockSupport.parkNanos(this, nanos);
+    if (arrived.isEmpty()) { // waiting for a lock may have consumed the wake-up
+      LockSupport.parkNanos(this, nanos);
+    }
   }
 
   /// Whether a message was submitted and is not applied yet. Any thread.

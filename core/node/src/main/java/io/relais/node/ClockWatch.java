@@ -21,7 +21,7 @@ final class ClockWatch implements Feature {
   private final Administration broker;
   private final CalendarTime calendar;
   private final Bans bans;
-  private final Worker worker = Worker.virtual("clock", this::check);
+  private final Worker worker = Worker.platform("clock", this::check);
 
   ClockWatch(FeatureContext context, Bans bans) {
     broker = context.broker();

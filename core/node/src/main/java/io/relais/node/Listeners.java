@@ -7,6 +7,7 @@ import io.relais.broker.OpenListener;
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.Transport;
+import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
@@ -55,10 +56,14 @@ final class Listeners {
   /// Only a node of a cluster starts it.
   final Worker readiness = Worker.platform("readiness", this::followReadiness);
 
+  /// A result of [#clientAddress], and what it depends on. Other nodes request it continually.
+  private record ClientAddress(List<Open> listeners, Tenancy tenancy, String address) {}
+
   private final Interval errorLog;
   private final Broker broker;
   private final @Nullable SSLContext tls;
   private volatile List<Open> open = List.of();
+  private volatile @Nullable ClientAddress clientAddress;
 
   Listeners(Broker broker, Clock clock, @Nullable SSLContext tls) {
     this.tls = tls;
@@ -93,6 +98,17 @@ final class Listeners {
   /// Where other nodes send their clients when they drain. Empty if there are only Unix sockets, or
   /// if one address for all clients would lead some of them into another tenant.
   String clientAddress(String node, ClusterConfiguration cluster) {
+    List<Open> listeners = open;
+    Tenancy tenancy = broker.administration().access().tenancy();
+    ClientAddress known = clientAddress;
+    if (known == null || known.listeners != listeners || known.tenancy != tenancy) {
+      known = new ClientAddress(listeners, tenancy, findClientAddress(node, cluster));
+      clientAddress = known;
+    }
+    return known.address;
+  }
+
+  private String findClientAddress(String node, ClusterConfiguration cluster) {
     if (cluster.clientAddress() != null) {
       return cluster.clientAddress().toString();
     }

@@ -39,7 +39,7 @@ final class SecretsFeature implements Feature {
     var watch =
         new SecretsWatch(
             secrets, () -> context.broker().documentChanges().note(Revisions.COLLECTION));
-    worker = Worker.virtual("secrets", watch);
+    worker = Worker.platform("secrets", watch);
     context.alarms(List.of(SecretsWatch.MISSING), watch::troubles);
     context.on(Stage.OPENING, worker::start);
   }

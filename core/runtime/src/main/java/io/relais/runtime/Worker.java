@@ -44,7 +44,8 @@ public final class Worker implements AutoCloseable {
     return new Worker(Threads.light(), name, task);
   }
 
-  /// For a task that computes for long, or calls native code.
+  /// For a task that computes for long, calls native code, or polls every few seconds. The timeout
+  /// of a virtual thread wakes two or three platform threads.
   public static Worker platform(String name, Task task) {
     return new Worker(Thread.ofPlatform().daemon(), name, task);
   }

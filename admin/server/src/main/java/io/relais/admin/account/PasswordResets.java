@@ -51,7 +51,7 @@ public final class PasswordResets implements AutoCloseable {
   private final Tokens tokens;
   private final AuditLog audit;
   private final Worker worker =
-      Worker.virtual(
+      Worker.platform(
           "password-resets",
           () -> {
             apply();

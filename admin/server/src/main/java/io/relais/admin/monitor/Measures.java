@@ -3,6 +3,7 @@ package io.relais.admin.monitor;
 import io.relais.broker.Administration;
 import io.relais.broker.count.Counter;
 import io.relais.node.feature.ProcessLoad;
+import io.relais.runtime.Clock;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Collections;
@@ -36,7 +37,7 @@ public final class Measures {
   private final Map<String, LongSupplier> counters = new LinkedHashMap<>();
   private final Map<String, DoubleSupplier> gauges = new LinkedHashMap<>();
 
-  public Measures(Administration broker) {
+  public Measures(Administration broker, Clock clock) {
     counter("messagesReceived", broker, Counter.PUBLISH_RECEIVED);
     counter("messagesSent", broker, Counter.PUBLISH_SENT);
     counters.put("messagesDropped", broker.measurements()::droppedMessages);
@@ -75,11 +76,12 @@ public final class Measures {
     }
     Runtime runtime = Runtime.getRuntime();
     gauges.put("heapUsedBytes", () -> runtime.totalMemory() - runtime.freeMemory());
-    gauges.put("heapLiveBytes", ProcessLoad::heapLiveBytes);
+    var process = new ProcessLoad(clock);
+    gauges.put("heapLiveBytes", process::heapLiveBytes);
     gauges.put("heapMaxBytes", runtime::maxMemory);
-    gauges.put("directBytes", Measures::directBytes);
-    gauges.put("cpuPercent", Measures::cpuPercent);
-    gauges.put("threads", () -> ManagementFactory.getThreadMXBean().getThreadCount());
+    gauges.put("directBytes", directMemory()::getMemoryUsed);
+    gauges.put("cpuPercent", process::cpuPercent);
+    gauges.put("threads", ManagementFactory.getThreadMXBean()::getThreadCount);
   }
 
   /// How the values of two nodes become one.
@@ -91,18 +93,11 @@ public final class Measures {
     counters.put(name, () -> broker.measurements().count(counter));
   }
 
-  private static double directBytes() {
+  private static BufferPoolMXBean directMemory() {
     return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
         .filter(pool -> pool.getName().equals("direct"))
-        .mapToLong(BufferPoolMXBean::getMemoryUsed)
-        .sum();
-  }
-
-  private static double cpuPercent() {
-    return ManagementFactory.getOperatingSystemMXBean()
-            instanceof com.sun.management.OperatingSystemMXBean system
-        ? Math.max(0, system.getProcessCpuLoad()) * 100
-        : 0;
+        .findFirst()
+        .orElseThrow();
   }
 
   Map<String, LongSupplier> counters() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.cluster.peer.Bus;
 import io.relais.storage.table.ByteReader;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,8 +31,10 @@ import org.jspecify.annotations.Nullable;
 /// [#applied], which take no lock. Limits: a request is kept for a few seconds, and a connection
 /// waits for few requests at a time.
 public final class Barrier {
-  /// How often [#tick] must be called.
-  static final long TICK_MILLIS = 100;
+  /// The pause between two calls of [#tick], unless the node is idle.
+  static final Duration TICK = Duration.ofMillis(100);
+
+  private static final Duration IDLE_TICK = Duration.ofMillis(300);
 
   /// The lease duration as measured by the holder, from when it sent its request.
   private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -295,7 +298,10 @@ public final class Barrier {
 
   /// Renews leases and stops waiting for unresponsive nodes. An idle node renews only after half of
   /// the lease duration.
-  synchronized void tick() {
+  ///
+  /// @return the longest allowed pause before the next call
+  synchronized Duration tick() {
+    Duration pause = TICK;
     Set<String> members = bus.nodes();
     others
         .values()
@@ -307,6 +313,9 @@ public final class Barrier {
     if (isLeaseUsed
         || knowsAllUntilNanos - now() < LEASE_NANOS / 2
         || now() - renewedNanos > LEASE_NANOS / 2) {
+      if (!isLeaseUsed && requests.isEmpty() && now() < knowsAllUntilNanos) {
+        pause = IDLE_TICK;
+      }
       isLeaseUsed = false;
       renewedNanos = stamp();
       byte[] frame = announcement(renewedNanos);
@@ -314,6 +323,7 @@ public final class Barrier {
     }
     updateLeases();
     stopWaiting();
+    return pause;
   }
 
   private void stopWaiting() {

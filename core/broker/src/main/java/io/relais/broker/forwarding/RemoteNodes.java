@@ -18,6 +18,7 @@ import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,8 +105,7 @@ public final class RemoteNodes implements Bus.Receiver {
 
   public void start() {
     if (shared) {
-      var unused =
-          timer.scheduleWithFixedDelay(this::tick, 0, Barrier.TICK_MILLIS, TimeUnit.MILLISECONDS);
+      timer.execute(this::tick);
       bus.start(this);
     }
   }
@@ -115,11 +115,18 @@ public final class RemoteNodes implements Bus.Receiver {
   }
 
   private void tick() {
+    Duration pause = Barrier.TICK;
     try {
-      barrier.tick();
+      Duration allowed = barrier.tick();
       reportRates();
+      if (!rates.hasLimits()) {
+        pause = allowed;
+      }
     } catch (RuntimeException e) { // must not end the ticks
       LOG.error("The other nodes were not checked because of an internal error", e);
+    }
+    if (!timer.isShutdown()) {
+      var unused = timer.schedule(this::tick, pause.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

@@ -53,6 +53,10 @@ public final class Rates {
     tenants = next;
   }
 
+  public boolean hasLimits() {
+    return on || !tenants.isEmpty();
+  }
+
   private @Nullable Allowances ofTenant(Client client) {
     return client.mount() == null ? null : tenants.get(client.mount());
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.cluster.peer.Bus;
 import io.relais.storage.table.ByteReader;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Set;
@@ -94,6 +95,30 @@ class LeaseTest {
       pass(10);
     }
     assertThat(done).isTrue();
+  }
+
+  @Test
+  void an_idle_node_ticks_less_often_and_keeps_its_lease() {
+    int ticks = 0;
+    for (; nanos < TimeUnit.SECONDS.toNanos(30); ticks++) {
+      Duration pause = publisher.barrier.tick();
+      exchange();
+      nanos += pause.toNanos();
+    }
+
+    assertThat(ticks).isBetween(100, 105);
+    assertThat(publisher.barrier.knowsAllSubscribers()).isTrue();
+    assertThat(publisher.barrier.tick()).as("after the lease was used").isEqualTo(Barrier.TICK);
+  }
+
+  @Test
+  void a_node_that_waits_for_a_response_or_has_no_lease_is_not_idle() {
+    nanos += TimeUnit.MILLISECONDS.toNanos(300);
+    subscriber.barrier.announce(false, () -> done.set(true));
+    publisher.barrier.closed("other");
+
+    assertThat(subscriber.barrier.tick()).isEqualTo(Barrier.TICK);
+    assertThat(publisher.barrier.tick()).isEqualTo(Barrier.TICK);
   }
 
   @Test

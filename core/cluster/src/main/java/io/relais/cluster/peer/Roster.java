@@ -98,14 +98,15 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     var text = new StringBuilder().append(version).append(format == 1 ? "" : " " + format);
     seats.forEach(
         (name, seat) ->
-            text.append(
-                "\n%s %s %s %s%s"
-                    .formatted(
-                        name,
-                        seat.address.getHostString(),
-                        seat.address.getPort(),
-                        seat.since,
-                        seat.votes ? "" : " " + NON_VOTING)));
+            text.append('\n')
+                .append(name)
+                .append(' ')
+                .append(seat.address.getHostString())
+                .append(' ')
+                .append(seat.address.getPort())
+                .append(' ')
+                .append(seat.since)
+                .append(seat.votes ? "" : " " + NON_VOTING));
     return text.toString();
   }
 

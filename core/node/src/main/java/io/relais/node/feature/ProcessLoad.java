@@ -2,21 +2,34 @@ package io.relais.node.feature;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.util.List;
 
 /// What the process uses of its heap and its processors.
 ///
 /// Owner: one thread.
 public final class ProcessLoad {
   private final Clock clock;
+  private final List<MemoryPoolMXBean> heapPools =
+      ManagementFactory.getMemoryPoolMXBeans().stream()
+          .filter(pool -> pool.getType() == MemoryType.HEAP)
+          .toList();
+  private final OperatingSystemMXBean system =
+      (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+  private final Interval processorCounts; // counting them reads several files of the cgroup
+  private int processors;
   private long readNanos;
   private long cpuNanos = -1;
 
+  /// Requires [#isMeasurable].
   public ProcessLoad(Clock clock) {
     this.clock = clock;
+    this.processorCounts = new Interval(clock, Duration.ofMinutes(1));
   }
 
   /// The runtime of a program that embeds a node may lack the module.
@@ -25,10 +38,10 @@ public final class ProcessLoad {
   }
 
   /// The heap in use after the last garbage collection. Later garbage does not count.
-  public static double heapLiveBytes() {
+  public double heapLiveBytes() {
     long live = 0;
-    for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
-      MemoryUsage after = pool.getType() == MemoryType.HEAP ? pool.getCollectionUsage() : null;
+    for (MemoryPoolMXBean pool : heapPools) {
+      MemoryUsage after = pool.getCollectionUsage();
       live += after == null ? 0 : after.getUsed();
     }
     return (double) live;
@@ -36,12 +49,12 @@ public final class ProcessLoad {
 
   /// Since the last call; 0 at the first. The JDK's own figure would be since the call of anybody.
   public double cpuPercent() {
-    if (!(ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system)) {
-      return 0;
+    if (processorCounts.tryStart()) {
+      processors = system.getAvailableProcessors();
     }
     long now = clock.nanos();
     long used = system.getProcessCpuTime();
-    double available = (double) Math.max(1, now - readNanos) * system.getAvailableProcessors();
+    double available = (double) Math.max(1, now - readNanos) * processors;
     double percent = cpuNanos < 0 ? 0 : Math.min(100, 100 * (double) (used - cpuNanos) / available);
     readNanos = now;
     cpuNanos = used;

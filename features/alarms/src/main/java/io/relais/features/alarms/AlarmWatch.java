@@ -20,6 +20,7 @@ import io.relais.server.config.ListenerConfiguration;
 import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -77,12 +78,13 @@ final class AlarmWatch {
   private final Clock clock;
   private final Thresholds thresholds;
   private final @Nullable Path data;
-  private final ProcessLoad load;
+  private final @Nullable ProcessLoad load;
   private final Alarms alarms;
   private final List<Ping> pings = new ArrayList<>();
   private CompletableFuture<List<DeviceFacts>> devices =
       CompletableFuture.completedFuture(List.of());
   private List<Cause> refusalSample = List.of();
+  private @Nullable FileStore fileSystem; // finding it reads the list of mounts
   private long seconds;
 
   AlarmWatch(
@@ -98,7 +100,7 @@ final class AlarmWatch {
     this.clock = clock;
     this.thresholds = new Thresholds(configuration.get().alarms(), alarms, clock);
     this.data = data;
-    this.load = new ProcessLoad(clock);
+    this.load = ProcessLoad.isMeasurable() ? new ProcessLoad(clock) : null;
     this.alarms = alarms;
     for (int i = 0; i <= broker.measurements().loops(); i++) {
       int index = i;
@@ -108,8 +110,8 @@ final class AlarmWatch {
 
   void check() {
     Measurements measured = broker.measurements();
-    if (ProcessLoad.isMeasurable()) {
-      thresholds.onHeap(ProcessLoad.heapLiveBytes(), (double) Runtime.getRuntime().maxMemory());
+    if (load != null) {
+      thresholds.onHeap(load.heapLiveBytes(), (double) Runtime.getRuntime().maxMemory());
       thresholds.onCpu(load.cpuPercent());
     }
     if (data != null && seconds % DISK_EACH_SECONDS == 0) {
@@ -136,9 +138,12 @@ final class AlarmWatch {
 
   private void disk(Path folder) {
     try {
+      if (fileSystem == null) {
+        fileSystem = Files.getFileStore(folder);
+      }
       thresholds.onDisk(
           folder,
-          Files.getFileStore(folder).getUsableSpace(),
+          fileSystem.getUsableSpace(),
           broker.store().isDiskFull() && !broker.store().isDiskFullElsewhere());
     } catch (IOException e) {
       thresholds.onDiskUnreadable(folder, e);

@@ -60,6 +60,7 @@ final class Follower implements Worker.Task {
 
   private static final Duration IDLE = Duration.ofMillis(50);
   private static final Duration WITHOUT_RULES = Duration.ofMillis(300); // see Sink.maintain
+  private static final Duration UNUSED_HISTORY = Duration.ofSeconds(2); // see HistoryRepair
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
   /// @param name of the sink
@@ -193,8 +194,11 @@ final class Follower implements Worker.Task {
     if (turn()) {
       return Duration.ZERO;
     }
-    // A look at thousands of rules takes its time.
-    return rules.isEmpty() ? WITHOUT_RULES : pause.multipliedBy(1 + rules.size() / 200);
+    if (rules.isEmpty()) {
+      return sink instanceof History history && !history.isUsed() ? UNUSED_HISTORY : WITHOUT_RULES;
+    }
+    // Checking thousands of rules takes time.
+    return pause.multipliedBy(1 + rules.size() / 200);
   }
 
   /// One wake for each batch is enough.

@@ -52,6 +52,7 @@ public final class Telemetry implements AutoCloseable {
 
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration FLUSH_POLL = Duration.ofMillis(2);
+  private static final Duration UNUSED_POLL = Duration.ofSeconds(2);
 
   /// Unless somebody reads the history, it commits once in this many sync intervals of the store.
   private static final int SYNCS_PER_COMMIT = 6;
@@ -179,6 +180,7 @@ public final class Telemetry implements AutoCloseable {
       isLooking = true;
       checks.start();
     }
+    checks.wake();
   }
 
   private List<ActiveRule> rulesOf(String sink) {
@@ -232,7 +234,9 @@ public final class Telemetry implements AutoCloseable {
       backlogs = keeper.troubles(settings);
       watchValues(); // the leader may have changed
     }
-    return BATCH_TIME.multipliedBy(1 + rules.size() / 500);
+    return rules.isEmpty() && store.streams().all().isEmpty()
+        ? UNUSED_POLL
+        : BATCH_TIME.multipliedBy(1 + rules.size() / 500);
   }
 
   // ---- messages that wait to save syncs
