@@ -354,7 +354,7 @@ final class ReplicatedOrder implements Order {
 
   /// The time until the next step, unless an entry or a request arrives.
   long pauseNanos() {
-    if (sent != null || !gathered.isEmpty() || !arrived.isEmpty()) {
+    if (sent != null || !gathered.isEmpty()) {
       return SENT_NANOS;
     }
     boolean isDueSoon =

@@ -41,6 +41,7 @@ final class Requests {
   private final AtomicLong offeredBytes = new AtomicLong();
   private final List<LoopLane> answered = new ArrayList<>(); // the applier's
   private volatile @Nullable Thread applier;
+  private volatile boolean isWoken; // waiting for a lock can consume the permit of `unpark`
 
   /// Sets the thread to wake when requests arrive.
   void arriveAt(Thread thread) {
@@ -49,14 +50,16 @@ final class Requests {
 
   /// Wakes the applier. Any thread.
   void wake() {
+    isWoken = true;
     LockSupport.unpark(applier);
   }
 
   /// Waits for requests, but not longer than this. Called by the applier.
   void await(long nanos) {
-    if (arrived.isEmpty()) { // waiting for a lock may have consumed the wake-up
+    if (!isWoken) {
       LockSupport.parkNanos(this, nanos);
     }
+    isWoken = false;
   }
 
   /// Whether a message was submitted and is not applied yet. Any thread.

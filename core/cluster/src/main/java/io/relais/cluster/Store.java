@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -471,7 +470,7 @@ public final class Store implements AutoCloseable {
   public void close() {
     scrubber.close();
     closing = true;
-    LockSupport.unpark(applier);
+    requests.wake();
     try {
       applier.join();
     } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.relais.cli;
 
+import io.relais.runtime.Clock;
 import io.relais.server.Relais;
 import io.relais.server.config.Loaded;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class Training {
   }
 
   private static void sendMessages(int port, boolean optimizes) throws IOException {
-    try (var traffic = new TrainingTraffic(port, false)) {
+    try (var traffic = new TrainingTraffic(port, false, Clock.SYSTEM)) {
       traffic.broadcast(FEW_MESSAGES); // takes all branches before any of them is optimized
       traffic.sendInPairs(FEW_MESSAGES);
       if (optimizes) {
@@ -79,7 +80,7 @@ final class Training {
         traffic.sendInPairs(MANY_MESSAGES);
       }
     }
-    try (var traffic = new TrainingTraffic(port, true)) {
+    try (var traffic = new TrainingTraffic(port, true, Clock.SYSTEM)) {
       traffic.sendInPairs(FEW_MESSAGES);
     }
   }

@@ -6,9 +6,11 @@ import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
+import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,19 +23,24 @@ import java.util.List;
 ///
 /// The clients encode their packets only once. Otherwise a node would also optimize their code.
 ///
-/// Owner: one thread.
+/// Owner: one thread. Limits: a slow machine skips the remaining messages after [#TIME_MAX].
 final class TrainingTraffic implements AutoCloseable {
   private static final int PAIRS = 60;
   private static final int GROUP_MEMBERS = 3;
   private static final String BROADCAST_TOPIC = "commands/all";
+  private static final Duration TIME_MAX = Duration.ofMinutes(1);
   private static final int SMALL_PAYLOAD_BYTES = 20;
   private static final int LARGE_PAYLOAD_BYTES = 200;
 
   private final List<Client> publishers = new ArrayList<>();
   private final List<Client> subscribers = new ArrayList<>();
+  private final Clock clock;
+  private final long endNanos;
 
   /// @param persistent whether the subscribers have persistent sessions
-  TrainingTraffic(int port, boolean persistent) throws IOException {
+  TrainingTraffic(int port, boolean persistent, Clock clock) throws IOException {
+    this.clock = clock;
+    endNanos = clock.nanos() + TIME_MAX.toNanos();
     for (int pair = 0; pair < PAIRS; pair++) {
       var publisher = new Client(port, pair % 2 == 0);
       publishers.add(publisher);
@@ -48,7 +55,7 @@ final class TrainingTraffic implements AutoCloseable {
 
   /// Sends each message to all subscribers.
   void broadcast(int deliveries) throws IOException {
-    for (int i = 0; i < deliveries / PAIRS; i++) {
+    for (int i = 0; i < deliveries / PAIRS && hasTime(); i++) {
       Client publisher = publishers.get(i % PAIRS);
       publisher.publish(
           publisher.encodePublish(BROADCAST_TOPIC, qos(i), SMALL_PAYLOAD_BYTES), qos(i));
@@ -67,7 +74,7 @@ final class TrainingTraffic implements AutoCloseable {
         packets[pair][qos] = publishers.get(pair).encodePublish(topic(pair), qos, payloadBytes);
       }
     }
-    for (int i = 0; i < messages; i++) {
+    for (int i = 0; i < messages && hasTime(); i++) {
       int pair = i % PAIRS;
       publishers.get(pair).publish(packets[pair][qos(i)], qos(i));
       subscribers.get(pair).receive(qos(i));
@@ -80,6 +87,10 @@ final class TrainingTraffic implements AutoCloseable {
       publishers.get(pair).socket.close();
       subscribers.get(pair).socket.close();
     }
+  }
+
+  private boolean hasTime() {
+    return clock.nanos() - endNanos < 0;
   }
 
   private static int qos(int message) {

@@ -63,7 +63,7 @@ public record LoopParts(
     var connections = new LoopConnections(loop, connectionCount);
     return new LoopParts(
         loop,
-        new BufferPool(),
+        new BufferPool(node.memoryBytes() / loops),
         new LoopBudgets(node.memoryBytes(), loops),
         new DirectMemory(loop, connections::outboxes, node.memoryBytes(), loops),
         connections,

@@ -160,8 +160,8 @@ public final class DirectReads implements IoHandler {
     }
 
     @Override
-    public void close() throws Exception {
-      original.close();
+    public void close() {
+      channel.unsafe().close(channel.unsafe().voidPromise());
     }
   }
 }

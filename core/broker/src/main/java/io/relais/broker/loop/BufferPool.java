@@ -19,7 +19,8 @@ public final class BufferPool {
   private static final int ARRAY_BYTES = 1024;
   private static final int ARRAY_CLASSES = 12; // 1 KiB to 2 MiB
   private static final int CLOSELY_BYTES = 512 * 1024;
-  private static final int SPARE_BYTES_MAX = 4 << 20; // of each class
+  private static final int SPARE_BYTES_MIN = 2 << 20;
+  private static final int SPARE_BYTES_MAX = 4 << 20;
 
   private final byte[] input = new byte[INPUT_BYTES];
   private final ByteBuf output = Unpooled.directBuffer(OUTPUT_BYTES, OUTPUT_BYTES);
@@ -28,7 +29,11 @@ public final class BufferPool {
   private final List<ArrayDeque<byte[]>> spare = new ArrayList<>();
   private final AtomicLong borrowedBytes = new AtomicLong(); // only the loop adds
 
-  public BufferPool() {
+  private final int spareBytes; // that each class may keep
+
+  /// @param memoryBytes the loop's share of the broker's memory
+  public BufferPool(long memoryBytes) {
+    spareBytes = Math.clamp(memoryBytes / 256, SPARE_BYTES_MIN, SPARE_BYTES_MAX);
     for (int i = 0; i < ARRAY_CLASSES; i++) {
       spare.add(new ArrayDeque<>());
     }
@@ -88,7 +93,7 @@ public final class BufferPool {
     int i = Integer.numberOfTrailingZeros(array.length / ARRAY_BYTES);
     if (i < ARRAY_CLASSES
         && array.length == ARRAY_BYTES << i
-        && spare.get(i).size() < SPARE_BYTES_MAX / array.length) {
+        && spare.get(i).size() < spareBytes / array.length) {
       spare.get(i).push(array);
     }
   }

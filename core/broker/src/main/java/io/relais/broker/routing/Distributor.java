@@ -475,19 +475,19 @@ public final class Distributor implements Loop.HandOffs {
       for (int i = 0, n = list.size(); i < n; i++) {
         Subscription subscription = list.get(i);
         Subscriber to = subscription.subscriber;
-        String filter = "'" + subscription.stored.filter().text() + "'";
         if (isEcho(subscription)) {
           trace.add(
               "deliver",
               "skipped",
-              "the publisher does not want its own messages (No Local), subscription " + filter);
+              "the publisher does not want its own messages (No Local), subscription "
+                  + quotedFilter(subscription));
           continue;
         }
         if (to.merge(stamp, subscription)) {
           touched.add(to);
         }
         if (touched.size() <= MessageTrace.TOLD_MAX || filters.containsKey(to)) {
-          filters.merge(to, filter, (some, more) -> some + ", " + more);
+          filters.merge(to, quotedFilter(subscription), (some, more) -> some + ", " + more);
         }
       }
     }
@@ -511,10 +511,14 @@ public final class Distributor implements Loop.HandOffs {
     DeliveryOutcome outcome = to.offerToMember(delivery, member);
     MessageTrace trace = delivery.trace();
     if (trace != null) {
-      String filter = "'" + member.stored.filter().text() + "'";
+      String filter = quotedFilter(member);
       int qos = Math.min(delivery.qos(), member.qos);
       PublishTracing.delivered(trace, to.clientId(), filter, qos, outcome, loop.lastDrop());
     }
+  }
+
+  private static String quotedFilter(Subscription subscription) {
+    return "'" + subscription.stored.filter().text() + "'";
   }
 
   /// [MQTT-3.8.3-3]

@@ -182,26 +182,28 @@ public final class PublishTracing {
       int qos,
       DeliveryOutcome outcome,
       @Nullable DropReason why) {
+    switch (outcome) {
+      case SENT -> trace.delivered();
+      case QUEUED -> trace.queued();
+      case DROPPED -> trace.dropped();
+    }
+    if (filters == null) {
+      return;
+    }
+    // A quiet broker traces every message, so this avoids the slow `formatted`.
+    String receiver = "'" + clientId + "', subscription " + filters;
     String detail =
         switch (outcome) {
-          case SENT -> {
-            trace.delivered();
-            yield "sent to '%s', subscription %s, with QoS %d";
-          }
-          case QUEUED -> {
-            trace.queued();
-            yield "held for '%s', subscription %s, with QoS %d: the client is busy with earlier"
-                + " messages";
-          }
-          case DROPPED -> {
-            trace.dropped();
-            yield "not sent to '%s', subscription %s: " + (why == null ? "?" : why.label());
-          }
+          case SENT -> "sent to " + receiver + ", with QoS " + qos;
+          case QUEUED ->
+              "held for "
+                  + receiver
+                  + ", with QoS "
+                  + qos
+                  + ": the client is busy with earlier messages";
+          case DROPPED -> "not sent to " + receiver + ": " + (why == null ? "?" : why.label());
         };
-    if (filters != null) {
-      String word = outcome.name().toLowerCase(Locale.ROOT);
-      trace.add("deliver", word, detail.formatted(clientId, filters, qos));
-    }
+    trace.add("deliver", outcome.name().toLowerCase(Locale.ROOT), detail);
   }
 
   /// Records which queues the message goes to. The store has just received the message, so this

@@ -8,7 +8,9 @@ import com.sun.management.ThreadMXBean;
 import io.netty.channel.ChannelException;
 import io.netty.channel.unix.Socket;
 import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.MqttSocket;
 import java.io.File;
@@ -48,7 +50,9 @@ class MessageCostTest {
   @RegisterExtension
   private final EmbeddedRelais relais =
       CompletableFuture.supplyAsync(
-              () -> EmbeddedRelais.start("threads.loops=1", "traces.messages-per-second=1"),
+              () ->
+                  EmbeddedRelais.start(
+                      "store=memory", "threads.loops=1", "traces.messages-per-second=1"),
               Thread.ofPlatform().group(threads)::start)
           .join();
 
@@ -125,11 +129,18 @@ class MessageCostTest {
       packets[i] = MqttSocket.publishing(topic, PAYLOAD, qos, qos == 0 ? 0 : i + 1);
     }
     publisher.sendTogether(packets);
-    for (int i = 0; i < batch; i++) {
-      subscribers.forEach(MqttSocket::receive);
-      if (qos > 0) {
-        publisher.expect(Packet.Puback.class);
+    for (MqttSocket subscriber : subscribers) {
+      for (int i = 0; i < batch; i++) {
+        packets[i] =
+            new Packet.Puback(
+                subscriber.expectPublish().packetId(), ReasonCode.SUCCESS, Properties.NONE);
       }
+      if (qos > 0) {
+        subscriber.sendTogether(packets);
+      }
+    }
+    for (int i = 0; qos > 0 && i < batch; i++) {
+      publisher.expect(Packet.Puback.class);
     }
   }
 
