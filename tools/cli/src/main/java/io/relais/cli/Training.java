@@ -1,6 +1,5 @@
 package io.relais.cli;
 
-import io.relais.runtime.Clock;
 import io.relais.server.Relais;
 import io.relais.server.config.Loaded;
 import java.io.IOException;
@@ -72,7 +71,7 @@ final class Training {
   }
 
   private static void sendMessages(int port, boolean optimizes) throws IOException {
-    try (var traffic = new TrainingTraffic(port, false, Clock.SYSTEM)) {
+    try (var traffic = new TrainingTraffic(port, false)) {
       traffic.broadcast(FEW_MESSAGES); // takes all branches before any of them is optimized
       traffic.sendInPairs(FEW_MESSAGES);
       if (optimizes) {
@@ -80,7 +79,7 @@ final class Training {
         traffic.sendInPairs(MANY_MESSAGES);
       }
     }
-    try (var traffic = new TrainingTraffic(port, true, Clock.SYSTEM)) {
+    try (var traffic = new TrainingTraffic(port, true)) {
       traffic.sendInPairs(FEW_MESSAGES);
     }
   }

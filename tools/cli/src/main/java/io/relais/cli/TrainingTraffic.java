@@ -6,13 +6,15 @@ import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
-import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /// The messages of [Training]: many clients that each get one message at a time.
 ///
@@ -34,13 +36,12 @@ final class TrainingTraffic implements AutoCloseable {
 
   private final List<Client> publishers = new ArrayList<>();
   private final List<Client> subscribers = new ArrayList<>();
-  private final Clock clock;
-  private final long endNanos;
+  private final Future<Boolean> timeout =
+      new CompletableFuture<Boolean>()
+          .completeOnTimeout(true, TIME_MAX.toSeconds(), TimeUnit.SECONDS);
 
   /// @param persistent whether the subscribers have persistent sessions
-  TrainingTraffic(int port, boolean persistent, Clock clock) throws IOException {
-    this.clock = clock;
-    endNanos = clock.nanos() + TIME_MAX.toNanos();
+  TrainingTraffic(int port, boolean persistent) throws IOException {
     for (int pair = 0; pair < PAIRS; pair++) {
       var publisher = new Client(port, pair % 2 == 0);
       publishers.add(publisher);
@@ -90,7 +91,7 @@ final class TrainingTraffic implements AutoCloseable {
   }
 
   private boolean hasTime() {
-    return clock.nanos() - endNanos < 0;
+    return !timeout.isDone();
   }
 
   private static int qos(int message) {
