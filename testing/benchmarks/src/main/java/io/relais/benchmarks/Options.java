@@ -120,7 +120,8 @@ record Options(
   static List<String> someOf(String option, String text, List<String> known) {
     List<String> named = list(text);
     if (named.isEmpty() || !known.containsAll(named)) {
-      throw new UsageError(option + " needs some of " + String.join(",", known));
+      throw new UsageError(
+          option + " needs some of " + String.join(",", known) + ", not '" + text + "'");
     }
     return known.stream().filter(named::contains).toList();
   }

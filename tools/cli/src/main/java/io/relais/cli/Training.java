@@ -60,7 +60,7 @@ final class Training {
   private static void runNode(boolean optimizes)
       throws IOException, ExecutionException, InterruptedException {
     Main.commandLine("start").parseArgs("start", "--set=store=disk");
-    var _ = PlainStart.parse("start");
+    var _ = PlainStart.parse("start"); // for its classes
     Files.writeString(Path.of("users"), TrainingFleet.PASSWORD_FILE);
     try (Relais single = start("data=single", "authentication.password-file=users").get()) {
       System.out.println(NodeProcess.readyMessage(single.serving(), single.api(), false));
