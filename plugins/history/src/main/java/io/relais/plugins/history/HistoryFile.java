@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +45,10 @@ final class HistoryFile implements AutoCloseable {
     T read(Database database) throws SQLException;
   }
 
+  /// Changes when a file in the folder is created or deleted. The time alone is too coarse to tell
+  /// the deletion of the log from the creation of the next one.
+  private record FolderVersion(FileTime modified, boolean hasLog) {}
+
   final Path exports;
   final long memoryBytes;
   final DamageRecords damageRecords;
@@ -58,6 +63,7 @@ final class HistoryFile implements AutoCloseable {
   private int damages; // since the last points were written
   private @Nullable Path recoveredLog; // its copy, if the database was opened with a damaged log
   private volatile BooleanSupplier keepsOldFormat = () -> false;
+  private @Nullable FolderVersion syncedFolder;
   private boolean isClockRestored;
   private boolean closed;
 
@@ -104,12 +110,29 @@ final class HistoryFile implements AutoCloseable {
       Catalog open = open();
       isOpen = true;
       clock.update();
-      return work.write(open);
+      T result = work.write(open);
+      syncFolderIfChanged();
+      return result;
     } catch (SQLException | RuntimeException e) {
       recover(e, isOpen);
       throw new IOException(Database.problem(e), e);
     } finally {
       writing.unlock();
+    }
+  }
+
+  /// After each checkpoint, DuckDB creates a new log, and syncs the log but not its folder. A power
+  /// cut could then lose that file, with points that the store has already deleted.
+  private void syncFolderIfChanged() throws IOException {
+    if (folder == null) {
+      return;
+    }
+    var current =
+        new FolderVersion(
+            Files.getLastModifiedTime(folder), Files.exists(folder.resolve(LOG_NAME)));
+    if (!current.equals(syncedFolder)) {
+      PrivateFiles.sync(folder);
+      syncedFolder = current;
     }
   }
 

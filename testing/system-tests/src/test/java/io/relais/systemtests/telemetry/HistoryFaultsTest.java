@@ -113,6 +113,33 @@ class HistoryFaultsTest {
   }
 
   @Test
+  void a_power_cut_does_not_lose_the_new_log_that_follows_a_checkpoint() throws IOException {
+    var disk = new FaultyDisk(Files.createDirectory(nodes.home().resolve("disk")));
+    String data = "data=" + disk.watched().resolve("data");
+    nodes.startAlone("n", disk.environment(), RULE, data);
+    publish(nodes.connect("n", "device", how -> how));
+    hasEachPointOnce("n");
+    assertThat(nodes.node("n").process().terminate()).isZero(); // its checkpoint deletes the log
+
+    nodes.startAlone("n", disk.environment(), RULE, data);
+    MqttSocket client = nodes.connect("n", "device", how -> how);
+    Api api = nodes.api("n");
+    // Each round syncs the history's previous offset. An export would also sync its folder.
+    for (int round = 0; round < 3; round++) {
+      publish(client);
+      soon(
+          () ->
+              assertThat(sql(api, "SELECT count(*) FROM plant WHERE kind = 'sure'"))
+                  .isEqualTo("[[" + next + "]]"));
+    }
+    nodes.kill("n");
+    System.out.println(disk.cut(FaultyDisk.Remains.STRICT, new Random(1)));
+
+    nodes.startAlone("n", disk.environment(), RULE, data);
+    hasEachPointOnce("n");
+  }
+
+  @Test
   void on_a_nearly_full_disk_the_history_waits_and_the_broker_goes_on() throws Exception {
     Path disk = Files.createDirectory(nodes.home().resolve("disk"));
     assumeTrue(
