@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -22,7 +23,7 @@ public final class ProcessLoad {
   private final OperatingSystemMXBean system =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
   private final Interval processorCounts; // counting them reads several files of the cgroup
-  private int processors;
+  private double processors;
   private long readNanos;
   private long cpuNanos = -1;
 
@@ -50,7 +51,7 @@ public final class ProcessLoad {
   /// Since the last call; 0 at the first. The JDK's own figure would be since the call of anybody.
   public double cpuPercent() {
     if (processorCounts.tryStart()) {
-      processors = system.getAvailableProcessors();
+      processors = Math.min(system.getAvailableProcessors(), CpuQuota.processors(Path.of("/")));
     }
     long now = clock.nanos();
     long used = system.getProcessCpuTime();
