@@ -88,7 +88,12 @@ public final class DataDirectory implements AutoCloseable {
           BEFORE_REPAIR,
           ADDRESSES,
           "recovery",
-          "recovery.new");
+          "recovery.new",
+          "password-refused");
+
+  /// The node's own files whose names vary.
+  private static final String OURS_PATTERN =
+      ".+\\.password-reset|app-backup\\.(request|new|zip)|before-recovery-.+|cluster-[0-9a-f-]{36}";
 
   private final Path path;
   private final TableEngine engine;
@@ -245,7 +250,10 @@ public final class DataDirectory implements AutoCloseable {
     try {
       boolean isOurs;
       try (Stream<Path> files = Files.list(path)) {
-        isOurs = files.allMatch(file -> OURS.contains(file.getFileName().toString()));
+        isOurs =
+            files
+                .map(file -> file.getFileName().toString())
+                .allMatch(name -> OURS.contains(name) || name.matches(OURS_PATTERN));
       }
       boolean wasOpen = PrivateFiles.close(path.resolve("state"));
       return isOurs && PrivateFiles.close(path) || wasOpen

@@ -95,6 +95,19 @@ class DataDirectoryTest {
     assertThat(modes(folder, folder.resolve("state"))).containsExactly("rwxr-xr-x", "rwx------");
   }
 
+  @Test
+  void a_directory_with_an_app_backup_or_the_files_from_before_a_recovery_is_closed()
+      throws IOException {
+    DataDirectory.open(folder, new RocksEngine()).close();
+    Files.createFile(folder.resolve("app-backup.zip"));
+    Files.createDirectory(folder.resolve("before-recovery-20270101-1"));
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+    DataDirectory.open(folder, new RocksEngine()).close();
+
+    assertThat(modes(folder)).containsExactly("rwx------");
+  }
+
   private static List<String> modes(Path... paths) throws IOException {
     List<String> modes = new ArrayList<>();
     for (Path path : paths) {
