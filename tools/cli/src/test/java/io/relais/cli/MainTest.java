@@ -152,6 +152,7 @@ class MainTest {
           """
           strat                                          | did you mean 'start'?
           config check ~/bytes                           | name a configuration file with -c
+          config check --config=                         | --config: the file name is empty
           config import ~/bytes                          | ~/bytes is not UTF-8 text
           config check --set authentication.password-file=~ | ~, which is a directory
           passwd -b ~ ann secret                         | ~: is a directory

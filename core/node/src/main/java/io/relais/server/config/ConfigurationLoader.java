@@ -229,6 +229,13 @@ public final class ConfigurationLoader {
 
   private static Value.Table read(Path file, List<Problem> problems) {
     Origin origin = new Origin.Option(file.toString());
+    if (file.toString().isEmpty()) {
+      problems.add(
+          new Problem(
+              new Origin.Option("--config"),
+              "the file name is empty; specify a file such as relais.yaml"));
+      return Value.Table.empty(origin);
+    }
     try {
       if (Files.isDirectory(file)) {
         problems.add(
