@@ -73,7 +73,7 @@ final class DeviceData {
     eventually(() -> assertThat(api.get(query).is(200).body()).contains(",187.5"));
   }
 
-  private static void announce(MqttSocket gateway, String id, String components) {
+  static void announce(MqttSocket gateway, String id, String components) {
     gateway.publish(
         "homeassistant/device/" + id + "/config",
         json("{'dev': {'ids': '%1$s', 'name': '%1$s'}, 'cmps': {%2$s}}".formatted(id, components)),
@@ -98,7 +98,7 @@ final class DeviceData {
         .orElseThrow(() -> new AssertionError("no entity " + name + " in " + answer.body()));
   }
 
-  private static void eventually(ThrowingRunnable assertion) {
+  static void eventually(ThrowingRunnable assertion) {
     await().pollInSameThread().pollDelay(Duration.ZERO).atMost(TIMEOUT).untilAsserted(assertion);
   }
 }

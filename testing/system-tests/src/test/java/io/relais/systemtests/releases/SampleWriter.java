@@ -91,6 +91,11 @@ class SampleWriter {
     if (hasFormat4) {
       paths.addAll(leaveFormat4(sample, recorded));
     }
+    if (routes.contains(Format5Data.FORMER_MEMBERS)) {
+      try (Clients clients = clients()) {
+        paths.addAll(Format5Data.write(cluster.api("n1"), clients));
+      }
+    }
     if (sample.kind() == Kind.CLUSTER) {
       Stream.of(sample.names()).forEach(this::awaitCheckpoint);
     }
@@ -275,7 +280,7 @@ class SampleWriter {
     return api.post("/api/v1/" + collection, json("{" + fields + "}")).is(201);
   }
 
-  private static void change(Api api, String settings) {
+  static void change(Api api, String settings) {
     patch(api, settings).is(200);
   }
 
