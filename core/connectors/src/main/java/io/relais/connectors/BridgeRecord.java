@@ -56,7 +56,7 @@ public record BridgeRecord(String clientId, List<String> filters) {
     try {
       return answer.get(10, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("The store of this node does not answer", e);
+      throw new IOException("This node's store is not responding", e);
     }
   }
 }

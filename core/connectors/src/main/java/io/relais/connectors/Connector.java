@@ -17,7 +17,7 @@ public interface Connector {
     /// @return what has answered
     /// @throws IOException with a message for operators
     default String test() throws IOException, InterruptedException {
-      throw new IOException("This kind of bridge has no test");
+      throw new IOException("This kind of bridge cannot be tested");
     }
   }
 

@@ -71,7 +71,7 @@ public final class ConnectorThread {
   void start() throws InterruptedException {
     worker.start();
     if (isActive() && !prepared.await(10, TimeUnit.SECONDS)) {
-      LOG.warn("The {} starts when the store answers again", id);
+      LOG.warn("The {} will start when the store responds again", id);
     }
   }
 
@@ -96,7 +96,7 @@ public final class ConnectorThread {
       onFailure(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
       if (!worker.isStopped()) {
-        LOG.error("The {} fails because of an internal error", id, e);
+        LOG.error("The {} failed because of an internal error", id, e);
       }
       onFailure("An internal error occurred; see the log");
     } finally {
@@ -108,7 +108,7 @@ public final class ConnectorThread {
 
   private void onFailure(String problem) {
     if ((connected || !problem.equals(retry.problem())) && isActive()) {
-      LOG.warn("The {} fails, and will try again: {}", id, problem);
+      LOG.warn("The {} failed and will try again: {}", id, problem);
     }
     if (isStable()) {
       retry.onSuccess();
@@ -206,7 +206,7 @@ public final class ConnectorThread {
     rejected.addAndGet(messages);
     LastError now = new LastError(Remote.oneLine(why), clock.instant());
     if (rejectionLog.tryStart()) {
-      LOG.warn("The {} rejects a message: {}", id, now.message());
+      LOG.warn("The {} rejected a message: {}", id, now.message());
     }
     rejection = now;
     lastError = now;

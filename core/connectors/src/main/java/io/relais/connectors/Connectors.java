@@ -72,7 +72,7 @@ public final class Connectors implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      LOG.warn("What a removed bridge or source has stored is still there: {}", e.getMessage());
+      LOG.warn("Cannot delete the stored state of a removed bridge or source: {}", e.getMessage());
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
     }
@@ -88,7 +88,7 @@ public final class Connectors implements AutoCloseable {
     if (!store.isShared() || wasConfigured && store.leads()) {
       if (session != null && session.queuedMessages() > 0) {
         LOG.warn(
-            "The bridge {} is no longer configured, so its {} waiting messages are given up",
+            "The bridge {} is no longer configured, so its {} queued messages are discarded",
             name,
             session.queuedMessages());
       }
@@ -97,7 +97,8 @@ public final class Connectors implements AutoCloseable {
           administration.submit(new Command.DropDocument(BridgeRecord.COLLECTION, name)));
     } else if (session != null && !wasConfigured) {
       LOG.warn(
-          "The bridge {} is not configured on this node, so it pauses while this node leads. If you no longer need it, delete the session {}",
+          "The bridge {} is not configured on this node, so it pauses while this node is the leader. If"
+              + " you no longer need it, delete the session {}",
           name,
           session.clientId());
     }

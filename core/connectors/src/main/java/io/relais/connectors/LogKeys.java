@@ -8,7 +8,7 @@ import java.util.function.Function;
 /// How the keys for the server of a cluster's log differ from other [ConnectionKeys].
 public final class LogKeys {
   public static final String TIMEOUT =
-      "How long a node waits for the server before it connects again, 2 seconds to 5 minutes.";
+      "How long a node waits for the server before reconnecting, 2 seconds to 5 minutes.";
 
   private LogKeys() {}
 
@@ -18,6 +18,6 @@ public final class LogKeys {
     violations.require(
         keys.timeout().toSeconds() >= 2,
         "timeout",
-        "is less than 2s, so a quiet log would look broken");
+        "is less than 2s, so an idle log would look broken");
   }
 }

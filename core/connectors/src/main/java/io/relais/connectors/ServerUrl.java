@@ -39,10 +39,10 @@ public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, S
   public static ServerUrl parse(String text, String scheme, int port, int tlsPort) {
     if (text.contains("@")) {
       throw new IllegalArgumentException(
-          "contains a user; set username and password as separate keys");
+          "contains a user; use the username and password settings instead");
     }
     String expected =
-        "is not like %1$s://example.com:%2$s, or %1$ss://example.com:%3$s for TLS"
+        "must look like %1$s://example.com:%2$s, or %1$ss://example.com:%3$s for TLS"
             .formatted(scheme, port, tlsPort);
     Matcher url = SHAPE.matcher(text);
     if (!url.matches() || !List.of(scheme, scheme + "s").contains(url.group(1))) {

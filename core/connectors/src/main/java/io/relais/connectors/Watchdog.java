@@ -50,7 +50,7 @@ public final class Watchdog {
       while (!endsInTime(pending)) {
         if (checksWithoutProgress.incrementAndGet() > CHECKS) {
           throw new IOException(
-              "it did not take a message within %d ms".formatted(timeout.toMillis()));
+              "it did not accept a message within %d ms".formatted(timeout.toMillis()));
         }
       }
     } catch (ExecutionException e) {

@@ -40,7 +40,7 @@ final class Inbox {
   synchronized @Nullable Message take(String filter, Duration within) {
     String problem =
         filter.startsWith("$") && !filter.startsWith(EVENTS)
-            ? "of the topics with $, only " + EVENTS + "# is recorded"
+            ? "among topics that start with $, only " + EVENTS + "# is recorded"
             : Topics.problemWithFilter(filter);
     if (problem != null) {
       throw new IllegalArgumentException("Cannot wait for '%s': %s".formatted(filter, problem));
@@ -81,7 +81,7 @@ final class Inbox {
   synchronized String note() {
     return forgotten == 0
         ? ""
-        : " The %d oldest messages were forgotten, because more than 64 MiB waited."
+        : " The %d oldest messages were discarded, because more than 64 MiB were queued."
             .formatted(forgotten);
   }
 

@@ -125,7 +125,7 @@ final class Nodes {
           : new IllegalStateException("A node did not start", e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("The start was interrupted", e);
+      throw new IllegalStateException("Startup was interrupted", e);
     }
   }
 

@@ -112,7 +112,7 @@ public final class RelaisExtension
     Nodes now = nodes;
     if (now == null && hasStopped) {
       throw new IllegalStateException(
-          "The broker does not run any more, because its test has ended");
+          "The broker is no longer running, because its test has ended");
     }
     return now == null ? start() : now;
   }
@@ -127,7 +127,7 @@ public final class RelaisExtension
     nodes()
         .running()
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("No node runs"))
+        .orElseThrow(() -> new IllegalStateException("No node is running"))
         .publish(message);
   }
 
@@ -147,7 +147,7 @@ public final class RelaisExtension
     if (message == null) {
       String which = inbox.hasTaken(filter) ? "further message" : "message";
       throw failure(
-          "No %s to '%s' came within %s.".formatted(which, filter, Units.duration(within)), filter);
+          "No %s to '%s' arrived within %s.".formatted(which, filter, Units.duration(within)), filter);
     }
     return message;
   }
@@ -197,7 +197,7 @@ public final class RelaisExtension
       Relais node = node(index);
       text.append(count == 1 ? "\n" : "\nNode %d:\n".formatted(index));
       text.append(
-          (node.isRunning() ? node.explain(filter) : "It does not run.").indent(2).stripTrailing());
+          (node.isRunning() ? node.explain(filter) : "The node is not running.").indent(2).stripTrailing());
     }
     return new AssertionError(text.toString());
   }

@@ -100,7 +100,7 @@ public final class CertificateAuthority {
                 KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key))),
             certificate);
     if (!authority.isWhole()) {
-      throw new GeneralSecurityException("the key does not belong to the certificate");
+      throw new GeneralSecurityException("the private key does not match the certificate");
     }
     return authority;
   }
@@ -249,7 +249,7 @@ public final class CertificateAuthority {
       return making.make();
     } catch (GeneralSecurityException | OperatorCreationException | IOException broken) {
       throw new IllegalStateException(
-          "this JDK cannot make certificates: " + broken.getMessage(), broken);
+          "this JDK cannot create certificates: " + broken.getMessage(), broken);
     }
   }
 }

@@ -162,7 +162,7 @@ final class Cloud {
     writeConfiguration(machines);
     if (Files.exists(folder.resolve(".terraform.tfstate.lock.info"))) {
       steps.dialog.tell(
-          "An earlier run of Terraform has not finished. If it is still working, this one waits for it.");
+          "An earlier Terraform run has not finished. If it is still in progress, this run will wait for it.");
     }
     try {
       steps.runReadOnly(
@@ -265,12 +265,12 @@ final class Cloud {
                         .formatted(
                             name,
                             lost.size() < known.size()
-                                ? "It copies the data from the others."
-                                : "The data of the old one is lost, unless you have a backup.")));
+                                ? "It will copy the data from the other instances."
+                                : "The data on the old machine is lost, unless you have a backup.")));
     lines.addAll(notes);
     if (names.stream().anyMatch(name -> !had(name))) {
       lines.add("Then the manager installs the broker on the new machines.");
-      lines.add("Your cloud charges for machines until you remove them or destroy the group.");
+      lines.add("Your cloud provider charges for machines until you remove them or destroy the group.");
     }
     if (steps.isDry) {
       lines.forEach(steps.dialog::tell);
@@ -389,7 +389,8 @@ final class Cloud {
       } catch (IOException e) {
         throw new IOException(
             e.getMessage()
-                + "\nWhat Terraform has created still exists, and may cost money. `relais manager destroy` deletes all of it.",
+                + "\nThe resources that Terraform created still exist, and may cost money. `relais manager"
+                    + " destroy` deletes them all.",
             e);
       }
     } else if (!steps.isDry) {
@@ -420,7 +421,7 @@ final class Cloud {
       PrivateFile.replace(notes(files), machines.toPrettyString());
       return located;
     } catch (InvalidInputException e) {
-      throw new IOException("The module's output 'instances' is wrong: " + e.getMessage(), e);
+      throw new IOException("The module's 'instances' output is invalid: " + e.getMessage(), e);
     }
   }
 

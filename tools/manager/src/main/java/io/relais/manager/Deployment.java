@@ -125,7 +125,7 @@ final class Deployment {
       if (!isCurrent(one)) {
         throw new IOException(
             one.name()
-                + " does not run what the group's file says; run `relais manager apply` first");
+                + " does not match the group's file; run `relais manager apply` first");
       }
     }
   }
@@ -133,7 +133,7 @@ final class Deployment {
   /// Returns when the running nodes use them for new connections.
   void writeCertificates(String what) throws IOException {
     steps.each(fleet.all, one -> steps.step(one, what, () -> one.configure(release(one))));
-    steps.step("wait until the nodes have read them", () -> steps.pause(READS_FILES_EACH));
+    steps.step("wait until the nodes have loaded the certificates", () -> steps.pause(READS_FILES_EACH));
   }
 
   private String program() {
@@ -240,7 +240,7 @@ final class Deployment {
       }
       fleet.undrain();
       steps.step(
-          fleet.all.size() == 1 ? "send a test message" : "send a test message over every pair",
+          fleet.all.size() == 1 ? "send a test message" : "send a test message between every pair of nodes",
           () -> {
             fleet.awaitReady(fleet.all);
             Probes.exchangeMessages(fleet.all, steps);

@@ -63,7 +63,7 @@ final class Fleet {
     Installation up = firstUp(all);
     if (up == null) {
       throw new IOException(
-          "no instance is ready. More than half of them must run; see `relais manager status`");
+          "no instance is ready. More than half of them must be running; see `relais manager status`");
     }
     return up;
   }
@@ -129,7 +129,7 @@ final class Fleet {
               if (steps.surroundings.nanos() - looked[0] > PROCESS_POLL_INTERVAL_NANOS) {
                 for (Installation one : watched) {
                   if (one.ask("process").endsWith("failed")) {
-                    throw one.failure("does not start");
+                    throw one.failure("failed to start");
                   }
                 }
                 looked[0] = steps.surroundings.nanos();
@@ -145,7 +145,7 @@ final class Fleet {
                   timeout.toSeconds(),
                   all.size() == 1
                       ? ""
-                      : ". Check that the instances reach each other on the ports %d and %d"
+                      : ". Check that the instances can reach each other on ports %d and %d"
                           .formatted(port, port + Instance.Ports.LOG_OFFSET)));
     }
   }
@@ -180,7 +180,7 @@ final class Fleet {
             if (!signIn(api, secrets.firstPassword())
                 && !signIn(api, steps.dialog.adminPassword())) {
               throw new IOException(
-                  "the manager needs the current password of 'admin' for that; set RELAIS_PASSWORD");
+                  "the manager needs the current password of 'admin'; set RELAIS_PASSWORD");
             }
             secrets.setApiKey(
                 api.call(
@@ -308,7 +308,7 @@ final class Fleet {
       if (all.size() > 1) {
         steps.step(
             one,
-            "send its clients to the others",
+            "move its clients to the other nodes",
             () -> {
               awaitReady(all);
               change("PUT", "/api/v1/nodes/" + one.name() + "/drain", null);
@@ -350,7 +350,7 @@ final class Fleet {
           one ->
               steps.step(
                   one,
-                  "go back to what it ran before",
+                  "roll back to the previous release",
                   () -> {
                     one.call("activate", one.seen().good());
                     await(
@@ -361,7 +361,7 @@ final class Fleet {
               + some.stream().map(Installation::name).collect(Collectors.joining(", "))
               + ".";
     } catch (IOException e) {
-      outcome = "The way back has failed too. " + e.getMessage();
+      outcome = "The rollback also failed. " + e.getMessage();
     }
     return new IOException(failure.getMessage() + "\n" + outcome, failure);
   }

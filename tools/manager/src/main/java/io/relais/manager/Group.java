@@ -65,7 +65,7 @@ public record Group(
         require(
             name.matches("[a-zA-Z_][\\w-]*")
                 && !name.matches("source|version|providers|count|for_each|depends_on"),
-            "'" + name + "' cannot be the name of a variable");
+            "'" + name + "' is not a valid variable name");
         require(
             !name.matches("group|names|ssh_public_key"),
             "the manager sets the variable '" + name + "'");
@@ -73,7 +73,8 @@ public record Group(
             !name.matches("(?i).*(secret|token|password|(secret|access|api)_?key)"),
             "the variable '"
                 + name
-                + "' would put a secret into the group's file; give it to the provider in its environment variables");
+                + "' would put a secret into the group's file; pass it through the provider's environment"
+                    + " variables");
       }
     }
   }
@@ -97,13 +98,13 @@ public record Group(
   }
 
   public Group {
-    require(provider != null, "provider is missing; it is local, ssh, scaleway or terraform");
+    require(provider != null, "provider is missing; choose local, ssh, scaleway or terraform");
     require(
         terraform == null || provider.isCloud(),
-        "Terraform's module and variables need the provider scaleway or terraform");
+        "a Terraform module and variables need the scaleway or terraform provider");
     require(
         (provider == Provider.TERRAFORM) == (terraform != null && terraform.module() != null),
-        "the provider terraform needs a module (--module FOLDER), and no other provider takes one");
+        "the terraform provider needs a module (--module FOLDER), and no other provider accepts one");
     software = Objects.requireNonNullElse(software, usualSoftware(provider, image));
     require(
         provider != Provider.LOCAL || software == Software.PACKAGE,
@@ -133,12 +134,12 @@ public record Group(
         "a group can have up to " + INSTANCES_MAX + " instances");
     if (image != null) {
       var _ = OtherBroker.of(image);
-      require(software == Software.DOCKER, "an image needs the software docker");
+      require(software == Software.DOCKER, "an image needs software to be set to docker");
       require(
           instances.size() <= 1,
-          "the manager forms clusters only of Relais, so a group with "
+          "the manager can only cluster Relais, so a group with "
               + image
-              + " has one instance");
+              + " is limited to one instance");
     }
     requireDistinct(provider, instances);
   }
@@ -207,7 +208,7 @@ public record Group(
         key ->
             require(
                 settings == null || !settings.has(key),
-                "the manager sets '" + key + "', so settings cannot have it"));
+                "the manager sets '" + key + "', so it is not allowed in settings"));
   }
 
   /// A group of processes on this machine.

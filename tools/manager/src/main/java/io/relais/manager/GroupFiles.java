@@ -43,14 +43,14 @@ public record GroupFiles(Home home, String name) {
   private static final String HEAD =
       """
      # A group of Relais instances. After an edit, run: relais manager apply --group GROUP
-     # To configure Relais, add its keys under `settings:`, here or in an instance.
-     # The manager writes this file again without your comments when it changes the group.
+     # To configure Relais, add its settings under `settings:`, here or in an instance.
+     # The manager rewrites this file without your comments when it changes the group.
      """;
 
   public GroupFiles {
     Group.require(
         name.matches(NAME),
-        "'" + name + "' cannot be the name of a group; use up to 40 letters, digits, - and _");
+        "'" + name + "' is not a valid group name; use up to 40 letters, digits, - and _");
   }
 
   public Path file() {
@@ -105,7 +105,7 @@ public record GroupFiles(Home home, String name) {
           e.getMessage()
               + "\nCorrect the file"
               + (Files.exists(copy())
-                  ? ", or replace it by the last one that worked: " + copy()
+                  ? ", or replace it with the last working version: " + copy()
                   : "."),
           e);
     }
@@ -151,7 +151,7 @@ public record GroupFiles(Home home, String name) {
                 && !parser.getString().matches("0|-?[1-9]\\d*")
                 && !parser.getString().equals("" + parser.getDoubleValue())) {
           throw new IOException(
-              "%s, line %d: write this value out, in quotes"
+              "%s, line %d: write this value literally, in quotes"
                   .formatted(file, parser.currentTokenLocation().getLineNr()));
         }
       }
@@ -168,7 +168,7 @@ public record GroupFiles(Home home, String name) {
     }
     return switch (e) {
       case UnrecognizedPropertyException unknown ->
-          key + " is not a key; keys here are " + unknown.getKnownPropertyIds();
+          key + " is not a known setting; valid settings here are " + unknown.getKnownPropertyIds();
       case MismatchedInputException wrong
           when wrong.getTargetType() != null && wrong.getTargetType().isEnum() ->
           key

@@ -215,7 +215,7 @@ final class Installation implements AutoCloseable {
   /// With the manager's key.
   synchronized ApiClient api() throws IOException {
     if (!ownsPort()) {
-      throw failure("has stopped answering");
+      throw failure("has stopped responding");
     }
     URI url = dashboard();
     if (api == null || !url.equals(apiUrl)) {

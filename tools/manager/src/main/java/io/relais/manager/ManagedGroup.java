@@ -104,7 +104,7 @@ public final class ManagedGroup implements AutoCloseable {
     lock = files.lock();
     if (files.exists()) {
       throw new IOException(
-          "The group '%s' exists already. Install it, edit %s, or destroy it first"
+          "The group '%s' already exists. Install it, edit %s, or destroy it first"
               .formatted(files.name(), files.file()));
     }
     save(made);
@@ -217,7 +217,8 @@ public final class ManagedGroup implements AutoCloseable {
         saved =
             options.isDry
                 ? ""
-                : "Copy the backup above to a safe place, with the file backup-passphrase beside its folder if there is one, and restore it into a new group before you destroy this one.";
+                : "Copy the backup above to a safe place, along with the backup-passphrase file next to"
+                    + " its folder (if present). Restore the backup into a new group before you destroy this group.";
         break;
       }
     }
@@ -236,7 +237,7 @@ public final class ManagedGroup implements AutoCloseable {
       return OtherBroker.packageId(image);
     }
     if (group().provider() != Group.Provider.LOCAL) {
-      steps.dialog.tell("Packing this program ...");
+      steps.dialog.tell("Packaging this program ...");
     }
     return packages().addOwn(processor);
   }
@@ -266,7 +267,7 @@ public final class ManagedGroup implements AutoCloseable {
                 .formatted(one.name(), got, wanted, files.file()));
       }
     } else if (state.endsWith("held")) {
-      steps.step(one, "let Docker get security updates", install);
+      steps.step(one, "allow security updates for Docker", install);
     } else if (state.endsWith("stopped")) {
       steps.step(one, "start Docker", install);
     }
@@ -287,7 +288,7 @@ public final class ManagedGroup implements AutoCloseable {
         > group().instances().size()) {
       steps.step("wait until ready", () -> fleet.awaitReady(chosen));
     } else {
-      steps.dialog.tell("The cluster serves clients when more than half of its instances run.");
+      steps.dialog.tell("The cluster serves clients when more than half of its instances are running.");
     }
   }
 
@@ -447,9 +448,9 @@ public final class ManagedGroup implements AutoCloseable {
           one -> uninstall(one, keepData));
     }
     if (keepData) {
-      steps.dialog.tell("The data and the group stay. `relais manager install` brings it back.");
+      steps.dialog.tell("The data and the group are kept. Run `relais manager install` to reinstall the group.");
       if (group().provider().isCloud()) {
-        steps.dialog.tell("The machines stay too, and your cloud still charges for them.");
+        steps.dialog.tell("The machines are also kept, and your cloud provider still charges for them.");
       }
       return;
     }
@@ -504,7 +505,7 @@ public final class ManagedGroup implements AutoCloseable {
         }
         problems.add(
             one.name()
-                + ": the broker does not answer; if it is stopped, run `relais manager start`");
+                + ": the broker is not responding; if it is stopped, run `relais manager start`");
       } catch (IOException e) {
         problems.add(one.name() + ": " + e.getMessage());
       }
@@ -561,7 +562,7 @@ public final class ManagedGroup implements AutoCloseable {
                   .run(script, asRoot, line -> steps.dialog.tell(one.name() + " | " + line))
                   .code();
           if (code != 0) {
-            throw new IOException("the command ended with exit code " + code);
+            throw new IOException("the command failed with exit code " + code);
           }
         });
   }
@@ -653,7 +654,7 @@ public final class ManagedGroup implements AutoCloseable {
               throw new IOException(e.getMessage() + advice, e);
             }
             reached.remove(one);
-            steps.dialog.tell("warning: " + one.name() + " stays as it is: " + e.getMessage());
+            steps.dialog.tell("warning: " + one.name() + " was left unchanged: " + e.getMessage());
           }
         });
     return reached;

@@ -74,7 +74,8 @@ public enum OtherBroker {
                 new InvalidInputException(
                     "'"
                         + image
-                        + "' is not an image of EMQX or Mosquitto, like emqx/emqx:5.0.9 or eclipse-mosquitto:2. For Relais in a container, use --software docker"));
+                        + "' is not an EMQX or Mosquitto image, like emqx/emqx:5.0.9 or"
+                            + " eclipse-mosquitto:2. For Relais in a container, use --software docker"));
   }
 
   /// Its version reads like `emqx-5.0.9`.

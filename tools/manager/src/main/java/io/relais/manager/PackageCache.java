@@ -50,7 +50,7 @@ final class PackageCache {
     if (!Files.exists(file)
         && !(group.provider() == Group.Provider.LOCAL && addOwn(null).equals(id))) {
       throw new IOException(
-          "the package %s is no longer in %s; give it again with `relais manager upgrade --package FILE`"
+          "the package %s is no longer in %s; supply it again with `relais manager upgrade --package FILE`"
               .formatted(id, folder));
     }
     return file;
@@ -103,7 +103,7 @@ final class PackageCache {
             .findFirst();
     if (listed.code() != 0 || member.isEmpty()) {
       throw new IOException(
-          "%s is damaged, or is not what this group needs: the file that `relais package %s` makes"
+          "%s is damaged, or is the wrong kind of package; this group needs a file built by `relais package %s`"
               .formatted(file, isImage ? "--image" : "--archive"));
     }
     return Programs.run(TIMEOUT, "tar", "-xOf", file.toString(), member.get()).orFail();
@@ -111,7 +111,7 @@ final class PackageCache {
 
   private String keep(Path file, String version, String hash) throws IOException {
     if (!version.matches("\\w[\\w.+~-]{0,63}")) {
-      throw new IOException(file + " does not say which version it is");
+      throw new IOException(file + " has no version information");
     }
     String id = version.replaceAll("[+~]", "_") + "-" + hash;
     Path part = Files.createTempFile(Home.createPrivate(folder), ".", ".part");
@@ -140,7 +140,7 @@ final class PackageCache {
       }
       if (installed == null) {
         throw new IOException(
-            "this program cannot make the package by itself; give one with --package FILE");
+            "this program cannot build the package itself; specify one with --package FILE");
       }
       return add(packed(Path.of(installed), work));
     } finally {
@@ -163,7 +163,7 @@ final class PackageCache {
       return Path.of(result.orFail().strip());
     } catch (IOException e) {
       throw new IOException(
-          e.getMessage() + "\nThis machine cannot build the package; give one with --package FILE",
+          e.getMessage() + "\nThis machine cannot build the package; specify one with --package FILE",
           e);
     }
   }

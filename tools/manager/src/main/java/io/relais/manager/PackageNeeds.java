@@ -73,7 +73,8 @@ record PackageNeeds(@Nullable String processor, int glibcMinor) {
       case 0xb7 -> "arm64";
       default ->
           throw new IOException(
-              "the Java in the package is not for Linux on amd64 or arm64; give another package with --package FILE");
+              "the Java runtime in the package is not for Linux on amd64 or arm64; specify another"
+                  + " package with --package FILE");
     };
   }
 
@@ -85,7 +86,7 @@ record PackageNeeds(@Nullable String processor, int glibcMinor) {
       return new PackageNeeds(configuration.required("architecture").asString(), 0);
     } catch (JacksonException e) {
       throw new IOException(
-          "the image does not name its processor; give one from `relais package --image`", e);
+          "the image does not declare its CPU architecture; use an image built by `relais package --image`", e);
     }
   }
 }

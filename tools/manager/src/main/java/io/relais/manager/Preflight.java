@@ -81,19 +81,20 @@ record Preflight(GroupFiles files, Group group, PackageCache packages, String ow
     if (processor == null) {
       if (group.software() == Group.Software.DOCKER) {
         throw new IOException(
-            "the package has no Java, so it cannot run in a container; give a full archive or an image with --package FILE");
+            "the package has no Java runtime, so it cannot run in a container; specify a full archive or"
+                + " an image with --package FILE");
       }
-      return List.of("warning: the package has no Java, so the machines must come with Java 25");
+      return List.of("warning: the package has no Java runtime, so the machines must come with Java 25");
     }
     for (ScalewayPlan.Machine machine : machines) {
       if (!machine.processor().equals(processor)) {
         throw new IOException(
-            "the package is for %s, but a machine of the type %s has %s. Choose another type in %s, or give another package with --package FILE"
+            "the package is for %s, but machine type %s is %s. Choose another type in %s, or specify another package with --package FILE"
                 .formatted(processor, machine.type(), machine.processor(), files.file()));
       }
       if (!machine.hasGlibc(needs.glibcMinor())) {
         throw new IOException(
-            "the Java in the package needs glibc 2.%d, which %s does not have. Choose a newer image in %s, or give another package with --package FILE"
+            "the Java runtime in the package needs glibc 2.%d, which %s does not have. Choose a newer image in %s, or specify another package with --package FILE"
                 .formatted(needs.glibcMinor(), machine.image(), files.file()));
       }
     }

@@ -56,7 +56,7 @@ public final class PrivateFile {
           file.toString(),
           null,
           Files.isDirectory(target)
-              ? "is a directory; name a file"
+              ? "is a directory; specify a file"
               : Files.exists(folder) ? "permission denied" : "its directory does not exist");
     }
     Path fresh =

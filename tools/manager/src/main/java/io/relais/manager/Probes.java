@@ -85,7 +85,7 @@ final class Probes {
                 return arrive(allArrived);
               });
       if (!arrived) {
-        throw new IOException("no message came from " + String.join(", ", missing) + problem.get());
+        throw new IOException("no message was delivered from " + String.join(", ", missing) + problem.get());
       }
     } finally {
       listeners.forEach(Thread::interrupt);
@@ -137,7 +137,7 @@ final class Probes {
         throw new IOException("the connection was closed; the node may be draining or not ready");
       }
       if (answer.length < 4 || answer[0] != CONNACK) {
-        throw new IOException("the answer is not MQTT");
+        throw new IOException("the response is not MQTT");
       }
       return answer[3] == 0;
     }
@@ -162,7 +162,7 @@ final class Probes {
       socket.setSSLParameters(parameters);
       return socket;
     } catch (GeneralSecurityException e) {
-      throw new IOException("the authority for devices is damaged; restore it from a backup", e);
+      throw new IOException("the certificate authority for devices is damaged; restore it from a backup", e);
     }
   }
 }

@@ -36,7 +36,7 @@ public final class Programs {
       List<String> lines = err.strip().lines().toList();
       throw new IOException(
           lines.isEmpty()
-              ? "it ended with exit code " + code
+              ? "it failed with exit code " + code
               : String.join(
                   "\n", lines.subList(Math.max(0, lines.size() - QUOTED_LINES), lines.size())));
     }

@@ -44,14 +44,14 @@ final class Renewal {
   private void changeAuthority() throws IOException {
     boolean begins = !secrets.isChangingAuthority();
     if (begins) {
-      steps.step("create a new authority", secrets::addNextAuthority);
+      steps.step("create a new CA", secrets::addNextAuthority);
     }
     if (begins || secrets.hasNextAuthority()) {
-      deployments.now().writeCertificates("trust the new authority too");
+      deployments.now().writeCertificates("trust both the old and the new CA");
       steps.step("issue new certificates", () -> secrets.useNextAuthority(nodes));
     }
     deployments.now().writeCertificates("write the new certificate");
-    steps.step("drop the old authority", secrets::dropOldAuthority);
-    deployments.now().writeCertificates("trust only the new authority");
+    steps.step("remove the old CA", secrets::dropOldAuthority);
+    deployments.now().writeCertificates("trust only the new CA");
   }
 }

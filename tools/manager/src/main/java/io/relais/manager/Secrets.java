@@ -128,7 +128,8 @@ final class Secrets {
     if (kept == null && read(FOR_DEVICES + ".key") != null) {
       throw new IOException(
           files.devicesAuthority()
-              + " is missing, and devices trust no other; copy it back. For a new authority, delete its key too");
+              + " is missing, and devices trust no other CA; restore the file. To create a new CA instead,"
+                  + " also delete the old CA's private key");
     }
     return kept == null ? newAuthority(FOR_DEVICES) : kept;
   }
@@ -152,7 +153,7 @@ final class Secrets {
       return kept == null ? keep(name, issue.apply(CertificateAuthority.of(authority))) : kept;
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(
-          "The files of the authority in "
+          "The certificate authority files in "
               + files.folder()
               + " are damaged; restore them from a backup",
           e);

@@ -157,11 +157,11 @@ final class SshHost implements Host {
 
   private String explain(String errors) {
     String last =
-        errors.strip().lines().reduce("no answer", (_, next) -> next).replaceAll("\\p{Cc}", "");
+        errors.strip().lines().reduce("no response", (_, next) -> next).replaceAll("\\p{Cc}", "");
     if (errors.contains("REMOTE HOST IDENTIFICATION HAS CHANGED")) {
       String file = find("Offending \\S+ key in (.*):\\d+", errors).orElse(knownHosts.toString());
       String host = find("Host key for (\\S+) has changed", errors).orElse(destination);
-      return "the host key of %s has changed, so this may be another machine. If you know why, forget the old key with:\n%s"
+      return "the host key of %s has changed, so this may be another machine. If you expected this, remove the old key with:\n%s"
           .formatted(destination, Programs.quoted(List.of("ssh-keygen", "-f", file, "-R", host)));
     }
     if (errors.contains("Permission denied")
@@ -203,7 +203,7 @@ final class SshHost implements Host {
             script.limit(),
             lines);
     if (result.code() == FAILURE_OF_SSH) {
-      throw new IOException("the connection to " + destination + " broke. " + result.err().strip());
+      throw new IOException("the connection to " + destination + " was lost. " + result.err().strip());
     }
     return result;
   }
@@ -282,7 +282,8 @@ final class SshHost implements Host {
         .contains("administratively prohibited")) {
       throw new IOException(
           destination
-              + " allows no SSH tunnels, which the manager needs for the API. Set 'AllowTcpForwarding local' in its sshd_config");
+              + " does not allow SSH tunnels, which the manager needs for the API. Set 'AllowTcpForwarding"
+                  + " local' in its sshd_config");
     }
     return near;
   }

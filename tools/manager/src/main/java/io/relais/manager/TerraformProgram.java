@@ -96,7 +96,7 @@ final class TerraformProgram {
       }
     }
     if (process.exitValue() != 0) {
-      throw new IOException(explain(said.toString()) + "\nAll that Terraform said is in " + output);
+      throw new IOException(explain(said.toString()) + "\nTerraform's full output is in " + output);
     }
     return said.toString();
   }
@@ -132,7 +132,7 @@ final class TerraformProgram {
           said.lines().filter(line -> line.startsWith("{")).findFirst().orElse("{"));
     } catch (JacksonException e) {
       throw new IOException(
-          "terraform " + command + " has not printed a JSON object; see " + output(command), e);
+          "terraform " + command + " did not print a JSON object; see " + output(command), e);
     }
   }
 
@@ -150,7 +150,8 @@ final class TerraformProgram {
     String words = String.join(" ", lines).toLowerCase(Locale.ROOT);
     if (words.matches(".*(quota|out of stock).*")) {
       return errors
-          + "\nThe cloud has no room for more. Raise the quota in its console, choose another type of machine in the group's file, or remove the instance.";
+          + "\nYour quota or the cloud's capacity is exhausted. Raise the quota in the cloud's console,"
+              + " choose another machine type in the group's file, or remove the instance.";
     }
     if (words.matches(
         ".*(authenticat|unauthorized|credential|(access|secret) key|insufficient permission|project.?id).*")) {
@@ -159,7 +160,7 @@ final class TerraformProgram {
     }
     if (words.matches(".*failed to (query|install|resolve).* provider.*")) {
       return errors
-          + "\nTerraform downloads its provider at the first use. Check that this machine reaches the registry.";
+          + "\nTerraform downloads its provider on first use. Check that this machine can reach the registry.";
     }
     if (words.matches(
         ".*(extraneous json|unsupported argument|missing required argument|invalid value for).*")) {

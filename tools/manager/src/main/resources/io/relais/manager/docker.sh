@@ -41,10 +41,10 @@ install_docker() {
     [ -z "$1" ] || ! apt-cache madison docker.io | grep -qF " $1 |" || exactly="=$1"
     # From Debian 13 on, the command is a package of its own.
     client=$(apt-cache depends docker.io | sed -n "s/.*Recommends: docker-cli\$/docker-cli$exactly/p")
-    install_with_needs "docker.io$exactly" $client || fail "apt cannot install docker.io; repair its sources, or install Docker yourself"
+    install_with_needs "docker.io$exactly" $client || fail "apt cannot install docker.io; fix the apt sources, or install Docker yourself"
   elif is_held "$1"; then
     apt-get update -qq
-    install_with_needs || fail "apt cannot install what Docker needs; repair its sources, or delete docker-version from the group's file"
+    install_with_needs || fail "apt cannot install the dependencies of Docker; fix the apt sources, or delete docker-version from the group's file"
     # Docker reads the authorities only once.
     [ -n "$(docker ps -q)" ] || systemctl restart docker
     apt-mark unhold docker.io
@@ -81,7 +81,7 @@ import_archive() {
   tar -xzf - -C "$root/relais" --strip-components 1 --no-same-owner
   chmod -R a+rX,go-w "$root/relais"
   "$root/relais/runtime/bin/java" --version ||
-    fail "the package has no Java that runs on this host ($(uname -sm)); give an archive or image that does with --package"
+    fail "the package has no Java runtime that runs on this host ($(uname -sm)); specify a compatible archive or image with --package"
   tools="/bin/sh /bin/cat /bin/ls /bin/readlink"
   for file in $tools /usr/lib/locale/C.*/LC_CTYPE $(find "$root" -name '*.so' -exec ldd $tools {} + 2>/dev/null |
     sed -nE 's@.*\s((/usr)?/lib\S+) \(0x.*@\1@p' | sort -u); do
@@ -97,7 +97,7 @@ unpack() {
   loaded=$(docker load --quiet)
   loaded=${loaded##*: }
   docker run --rm --network none $confined "$loaded" --version ||
-    fail "the image does not run on this host ($(uname -sm)); give one that does with --package"
+    fail "the image does not run on this host ($(uname -sm)); specify a compatible image with --package"
   docker tag "$loaded" "$images:$1"
   echo "$before" | grep -qxF "$loaded" || docker rmi "$loaded"
 }

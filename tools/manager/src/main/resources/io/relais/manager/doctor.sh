@@ -38,7 +38,7 @@ for port in $ports; do
   if is_taken "$port"; then
     program=$(ss -Hltnp "sport = :$port" 2>/dev/null | sed -n '1s/.*(("\([^"]*\)",pid=\([0-9]*\).*/\1 (process \2)/p')
     node=$(node_on "$port")
-    [ -z "$node" ] || program="a Relais that is running already (process $node)"
+    [ -z "$node" ] || program="a running Relais node (process $node)"
     if [ -n "$node" ] && [ "$installs" = false ]; then
       echo "ok|port $port is served by Relais (process $node)|"
     else
@@ -52,7 +52,7 @@ done
 folder=$data
 while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done
 free=$(df -Pk "$folder" | awk 'NR == 2 { print int($4 / 1024) }')
-at_least "$free" 1024 problem "$free MiB are free on the disk of $folder" "free at least 1024 MiB; Relais stores nothing in the last 512"
+at_least "$free" 1024 problem "$free MiB are free on the disk of $folder" "free at least 1024 MiB; Relais keeps the last 512 MiB free"
 [ -w "$folder" ] || echo "problem|$(id -un) cannot write to $folder|change its owner, or choose another folder for the data"
 
 memory=$(awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo 2>/dev/null)
@@ -76,7 +76,7 @@ else
   case $(timedatectl show --value -p NTPSynchronized 2>/dev/null) in
     yes) echo "ok|the clock is synchronized|" ;;
     no) echo "warning|the clock is not synchronized|turn on NTP with 'timedatectl set-ntp true'" ;;
-    *) echo "ok|the clock says $(date -u '+%Y-%m-%d %H:%M UTC'); there is no systemd to ask whether it is synchronized|" ;;
+    *) echo "ok|the clock says $(date -u '+%Y-%m-%d %H:%M UTC'); synchronization cannot be checked without systemd|" ;;
   esac
 fi
 
@@ -86,5 +86,5 @@ kernel() {
   [ ! -r "$file" ] || at_least "$(cut -c1-18 "$file")" "$2" warning "$1 is $(cat "$file") ($3)" \
     "as root, run: echo $1=$2 >>/etc/sysctl.d/relais.conf && sysctl --system"
 }
-kernel net.core.somaxconn 4096 "clients that can wait to be accepted"
-kernel fs.file-max 100000 "open files of all processes"
+kernel net.core.somaxconn 4096 "backlog of connections waiting to be accepted"
+kernel fs.file-max 100000 "system-wide limit on open files"

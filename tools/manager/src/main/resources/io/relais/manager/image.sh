@@ -13,7 +13,7 @@ share() { [ -d "$1" ] || chmod a+r "$1"; }
 # pull PACKAGE IMAGE
 pull() {
   docker image inspect "$2" >/dev/null 2>&1 || docker pull --quiet "$2" ||
-    fail "Check the name $2, and that this host reaches its registry. Or bring the image there with 'docker load'."
+    fail "Check the name $2, and that this host can reach its registry. Or import the image on the host with 'docker load'."
   docker tag "$2" "$images:$1"
 }
 

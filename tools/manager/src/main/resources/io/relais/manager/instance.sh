@@ -30,7 +30,7 @@ flush() { find "$1" -type f -exec sync {} +; }
 survey() {
   is_ours || return 0
   [ ! -s "$base/runner" ] || [ "$(cat "$base/runner")" = "$runner" ] ||
-    fail "it was installed with other software than the group's file names; put the old value back"
+    fail "it was installed with different software than the group's file specifies; restore the previous value"
   echo "claimed=true"
   echo "process=$(process)"
   echo "current=$(target current)"
@@ -82,7 +82,7 @@ require_free() {
   ! is_ours || return 0
   [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance"); remove it from that group first"
   require_fit
-  [ ! -d "$data" ] || [ -z "$(ls -A "$data" | grep -vx lost+found)" ] || fail "$data has the data of another Relais; move it away first"
+  [ ! -d "$data" ] || [ -z "$(ls -A "$data" | grep -vx lost+found)" ] || fail "$data contains data from another Relais installation; move it away first"
 }
 
 claim() {
@@ -103,7 +103,7 @@ unpack() {
   new=$programs/.new.$$
   trap 'rm -rf "$new"' EXIT
   (umask 022 && mkdir -p "$new" && tar -xzf - -C "$new" --strip-components 1 --no-same-owner && chmod -R a+rX,go-w "$new")
-  "$new/bin/relais" --version || fail "the package does not run on this host ($(uname -sm)); give one that does with --package"
+  "$new/bin/relais" --version || fail "the package does not run on this host ($(uname -sm)); specify a compatible package with --package"
   flush "$new"
   rm -rf "${programs:?}/$1"
   mv "$new" "$programs/$1"

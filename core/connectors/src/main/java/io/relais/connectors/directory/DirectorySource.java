@@ -100,7 +100,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
         Thread.sleep(BETWEEN_PROBES);
       }
     } catch (InterruptedException e) {
-      LOG.debug("The probe of {} ends", directory.remote().url());
+      LOG.debug("Stopped probing {}", directory.remote().url());
     }
   }
 
@@ -179,7 +179,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     Remote remote = directory.remote();
     String why =
         failure instanceof TimeoutException
-            ? "%s did not answer within %d ms".formatted(remote.url(), remote.timeoutMillis())
+            ? "%s did not respond within %d ms".formatted(remote.url(), remote.timeoutMillis())
             : String.valueOf(remote.failure(failure).getMessage());
     warn("Relais cannot check logins with authentication.{}, and refuses them: {}", why);
     return why;
@@ -322,13 +322,13 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
         return new Answer.Accept(username, Grant.NONE.withGroups(groups));
       } catch (IllegalArgumentException e) {
         return unusable(
-            "the list of groups of '%s' cannot be used: %s"
+            "the group list of '%s' cannot be used: %s"
                 .formatted(Remote.oneLine(username), e.getMessage()));
       }
     }
 
     private Answer unusable(String why) {
-      warn("Relais refuses one user of authentication.{}: {}", why);
+      warn("Relais refused a user from authentication.{}: {}", why);
       return new Answer.Refuse(ReasonCode.SERVER_UNAVAILABLE, why);
     }
 

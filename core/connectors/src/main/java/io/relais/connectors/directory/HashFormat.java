@@ -90,7 +90,7 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
     }
     require(
         Passwords.looksLikeHash(hash),
-        "is not bcrypt, Argon2id, PBKDF2 or a hash of Mosquitto; for other formats, set hash.algorithm");
+        "is not a bcrypt, Argon2id, PBKDF2 or Mosquitto hash; for other formats, set hash.algorithm");
     String problem = Passwords.problemWithHash(hash);
     require(problem == null, String.valueOf(problem));
     return passwords.matches("a user in a directory", given, hash);
@@ -99,7 +99,7 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
   private static boolean matchesDigest(String name, String salted, byte[] hash) {
     try {
       byte[] digest = MessageDigest.getInstance(name).digest(salted.getBytes(UTF_8));
-      require(digest.length == hash.length, "does not have the length of " + name);
+      require(digest.length == hash.length, "has the wrong length for " + name);
       return MessageDigest.isEqual(digest, hash);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("Every Java has " + name, e);
@@ -111,7 +111,7 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
     require(salt.length > 0, "has no salt");
     require(
         rounds >= 1 && rounds <= ITERATIONS_MAX,
-        "needs a number of iterations from 1 to " + ITERATIONS_MAX);
+        "needs an iteration count from 1 to " + ITERATIONS_MAX);
     require(
         key.length >= KEY_BYTES_MIN && key.length <= KEY_BYTES_MAX,
         "needs a length from %d to %d bytes".formatted(KEY_BYTES_MIN, KEY_BYTES_MAX));

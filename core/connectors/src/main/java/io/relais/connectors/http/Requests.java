@@ -145,7 +145,7 @@ public final class Requests implements HttpSender {
       return Answer.of(response.statusCode(), response.headers(), new String(said, UTF_8));
     } catch (TimeoutException e) {
       throw new IOException(
-          "%s did not answer within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
+          "%s did not respond within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
     } catch (ExecutionException e) {
       close(); // so that the next attempt reads the authorities again
       throw new IOException("Cannot reach %s: %s".formatted(endpoint, quote(reason(e))), e);
@@ -156,7 +156,7 @@ public final class Requests implements HttpSender {
 
   private URI reachable(URI url) throws IOException {
     if (url.toString().startsWith(Secret.MISSING)) {
-      throw new IOException("The node lacks the key for the stored URL; enter it again");
+      throw new IOException("The node lacks the encryption key for the stored URL; enter the URL again");
     }
     try {
       return Urls.forHttpClient(url);
@@ -180,7 +180,7 @@ public final class Requests implements HttpSender {
         case Endpoint.Plain plain -> {
           if (!secret.matches("[\\t -~]*")) {
             throw new IOException(
-                "The value for %s contains characters that a header cannot have"
+                "The value for %s contains characters that are not allowed in a header"
                     .formatted(plain.name()));
           }
           secrets.addAll(List.of(secret, secret.substring(secret.indexOf(' ') + 1)));
@@ -224,7 +224,7 @@ public final class Requests implements HttpSender {
 
   private static String advice(String message) {
     if (message.contains("PKIX path building")) {
-      return "; a private authority needs ca";
+      return "; to trust a private CA, set ca";
     }
     return message.startsWith("Tunnel failed") ? "; " + WebService.PROXY_REFUSES : "";
   }
@@ -234,14 +234,14 @@ public final class Requests implements HttpSender {
     String advice =
         switch (answer.status()) {
           case 301, 302, 303, 307, 308 ->
-              "; Relais follows no redirects, so set url to the final address";
+              "; Relais does not follow redirects, so set url to the final address";
           case 401, 403 -> "; check the credentials and their permissions";
           case 407 -> "; " + WebService.PROXY_LOGIN;
           case 413 -> "; the request is too large";
           default -> "";
         };
     String said = answer.message().isEmpty() ? "" : ": " + quote(answer.message());
-    return "%s answered %d%s%s".formatted(endpoint, answer.status(), said, advice);
+    return "%s responded with %d%s%s".formatted(endpoint, answer.status(), said, advice);
   }
 
   @Override

@@ -76,7 +76,7 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
   private @Nullable String problem(SourceRecord one, String name, ConnectorThread thread) {
     for (String key : topic.names()) {
       if (value(one, key) == null) {
-        return "The record has no %sfield or header '%s' with text, but the topic %s needs one"
+        return "The record has no %sfield or header '%s' with a string value, but the topic %s needs one"
             .formatted(key.equals("key") ? "key, and no " : "", key, topic.text());
       }
     }
@@ -89,7 +89,7 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
       for (StreamState stream : thread.broker().administration().store().streams().all()) {
         if (trail.contains(" " + Envelope.idPrefix(stream.id()))
             && Topics.matches(stream.filter(), name)) {
-          return "It comes from the rule %s and would return there forever; publish it to another topic"
+          return "It comes from the rule %s and would loop back to that rule forever; publish it to another topic"
               .formatted(stream.name());
         }
       }

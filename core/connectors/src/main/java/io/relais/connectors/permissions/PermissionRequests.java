@@ -65,7 +65,7 @@ final class PermissionRequests {
   CompletableFuture<Permissions> submit(TopicQuestion question, long bytes, boolean isBackground) {
     String party = isBackground ? BACKGROUND : party(question);
     if (!isBackground && !waiting.take(party, bytes)) {
-      return CompletableFuture.failedFuture(countFailure("too many clients wait for it"));
+      return CompletableFuture.failedFuture(countFailure("too many clients are waiting for it"));
     }
     var response = new CompletableFuture<Permissions>();
     long queuedNanos = clock.nanos();
@@ -78,7 +78,7 @@ final class PermissionRequests {
             response.complete(send(question, queuedNanos, isBackground));
           } catch (IOException | RuntimeException e) {
             IOException failure = countFailure(Remote.oneLine(String.valueOf(e.getMessage())));
-            warn("{} gives no decision about {}: {}", question, failure.getMessage());
+            warn("{} returned no decision for {}: {}", question, failure.getMessage());
             response.completeExceptionally(failure);
           }
         };
@@ -99,11 +99,11 @@ final class PermissionRequests {
       throws IOException {
     long now = clock.nanos();
     if (Math.min(now - queuedNanos, now - lastResponseNanos) > timeout.toNanos()) {
-      throw new IOException("it has answered no request for " + timeout.toMillis() + " ms");
+      throw new IOException("it has not responded to any request for " + timeout.toMillis() + " ms");
     }
     if (!isBackground && now - queuedNanos > WAIT_MAX.toNanos()) {
       throw new IOException(
-          "it answers too slowly for this many clients; raise pool-size or cache-time");
+          "it responds too slowly for this many clients; raise pool-size or cache-time");
     }
     sent.incrementAndGet();
     Permissions response = source.fetch(question);

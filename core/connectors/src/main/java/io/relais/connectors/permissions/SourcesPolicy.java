@@ -42,7 +42,7 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
     var lookup = new Lookup(question, later);
     return question.client().grant().rules() != null
         ? lookup.decidedBy(
-            "the acl of its login, in place of authorization.sources,", Verdict.ALLOW)
+            "the acl from the client's login, which replaces authorization.sources,", Verdict.ALLOW)
         : lookup.ask(0);
   }
 

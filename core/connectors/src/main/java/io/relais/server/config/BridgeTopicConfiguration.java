@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /// Topics that cross a bridge, like a line `topic` of Mosquitto.
 @NullMarked
 public record BridgeTopicConfiguration(
-    @Key("Topic filter, which follows the prefixes. Without it, the two prefixes are whole topics.")
+    @Key("Topic filter, appended to each prefix. If omitted, the two prefixes are used as complete topics.")
         @Nullable String filter,
-    @Key(value = "`out` goes to the other broker, `in` comes from there.", defaultValue = "out")
+    @Key(value = "`out` sends messages to the remote broker; `in` receives messages from it.", defaultValue = "out")
         Direction direction,
     @Key(
             value =
-                "Highest QoS on the bridge. Only messages of QoS 1 and 2 wait during an outage.",
+                "Maximum QoS on the bridge. Only QoS 1 and 2 messages are queued during an outage.",
             defaultValue = "1")
         int qos,
-    @Key("What the topics begin with here, like `garage/`.") @Nullable String localPrefix,
-    @Key("What the topics begin with at the other broker.") @Nullable String remotePrefix) {
+    @Key("Topic prefix on this broker, like `garage/`.") @Nullable String localPrefix,
+    @Key("Topic prefix on the remote broker.") @Nullable String remotePrefix) {
   public enum Direction {
     OUT,
     IN,
@@ -38,11 +38,11 @@ public record BridgeTopicConfiguration(
 
   private static void check(Violations violations, String key, String prefix, String filter) {
     violations.require(
-        prefix.matches("[^+#]*"), key, "contains a wildcard; only the filter can have them");
+        prefix.matches("[^+#]*"), key, "contains a wildcard; wildcards are only allowed in the filter");
     String whole = prefix + filter;
     String problem =
         whole.matches("\\$(share|queue|replay|exclusive)/.*")
-            ? "A bridge takes only plain filters"
+            ? "A bridge accepts only plain filters"
             : Topics.problemWithFilter(whole);
     violations.require(
         problem == null,

@@ -49,7 +49,7 @@ public record Bridge(
     }
     ServerUrl url = ServerUrl.parse(text, "mqtt", 1883, 8883);
     if (!url.path().isEmpty()) {
-      throw new IllegalArgumentException("has a path; topics have their own key");
+      throw new IllegalArgumentException("has a path; use the topics setting instead");
     }
     return url;
   }

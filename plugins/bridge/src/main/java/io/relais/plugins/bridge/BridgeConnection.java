@@ -422,7 +422,7 @@ final class BridgeConnection {
     // A prefix adds levels. Mosquitto and Relais close the connection above our default.
     String problem = thread.problemWith(message.topic(), 0);
     return problem == null && PacketEncoder.size(message, remote.version) > most
-        ? "%s takes packets of up to %d bytes".formatted(remote.name, most)
+        ? "%s accepts packets of up to %d bytes".formatted(remote.name, most)
         : problem;
   }
 

@@ -27,56 +27,65 @@ import org.jspecify.annotations.Nullable;
 /// A connection to another MQTT broker.
 public record BridgeSettings(
     @Key(
-            "The other broker: `mqtt://HOST:PORT`, or `mqtts://HOST:PORT` for TLS. For WebSocket, `ws://HOST:PORT/PATH` or `wss://`. Further `HOST:PORT` after commas are tried in order.")
+            "URL of the remote broker: `mqtt://HOST:PORT`, or `mqtts://HOST:PORT` for TLS. For"
+                + " WebSocket, use `ws://HOST:PORT/PATH` or `wss://`. Additional comma-separated `HOST:PORT`"
+                + " addresses are tried in order.")
         String url,
     @Key(
             "Which messages cross the bridge. The first matching entry sets the topic. 1 to 100 entries.")
         List<BridgeTopicConfiguration> topics,
     @Key(
             value =
-                "MQTT version: `5.0`, `3.1.1` or `3.1`. If the other broker refuses 5.0, Relais uses 3.1.1.",
+                "MQTT version: `5.0`, `3.1.1` or `3.1`. If the remote broker refuses 5.0, Relais falls"
+                    + " back to 3.1.1.",
             defaultValue = "5.0")
         String protocol,
-    @Key("Client ID at the other broker. Without it, Relais chooses one and keeps it.")
+    @Key("Client ID on the remote broker. By default, Relais generates an ID and reuses it.")
         @Nullable String clientId,
     @Key(
-            value = "If true, the other broker keeps no messages while the bridge is down.",
+            value = "If true, the remote broker does not queue messages while the bridge is down.",
             defaultValue = "false")
         boolean cleanSession,
     @Key(
             value =
-                "In MQTT 3, tells the other broker that this is a bridge, so that it sends no messages back. Relais does without if the other broker refuses this.",
+                "In MQTT 3, identifies the connection as a bridge, so that the remote broker does not"
+                    + " echo messages back. If the remote broker refuses this, Relais connects as a normal client.",
             defaultValue = "true")
         boolean tryPrivate,
-    @Key(value = "Keep alive, 5 to 65535 seconds.", defaultValue = "60s") Duration keepAlive,
+    @Key(value = "Keep-alive interval, 5 to 65535 seconds.", defaultValue = "60s") Duration keepAlive,
     @Key(
             value =
-                "Unacknowledged messages in each direction, 1 to 1024. They are in memory. In MQTT 3, Mosquitto silently drops QoS 2 messages above its `max_inflight_messages`.",
+                "Maximum number of unacknowledged messages in each direction, 1 to 1024. They are held"
+                    + " in memory. In MQTT 3, Mosquitto silently drops QoS 2 messages beyond its"
+                    + " `max_inflight_messages`.",
             defaultValue = "20")
         int maxInflight,
     @Key(
             value =
-                "Largest packet that the other broker accepts. Relais rejects larger ones. In MQTT 5, a broker can tell this itself.",
+                "Largest packet that the remote broker accepts. Relais rejects larger packets. An MQTT 5"
+                    + " broker can announce this limit itself.",
             defaultValue = "256MiB")
         int packetBytes,
     @Key(
-            "Topic at the other broker that retains `1` while the bridge is connected, and `0` otherwise.")
+            "Topic on the remote broker whose retained message is `1` while the bridge is connected, and"
+                + " `0` otherwise.")
         @Nullable String stateTopic,
-    @Key(value = "If false, no message goes out with the retain flag.", defaultValue = "true")
+    @Key(value = "If false, the retain flag is cleared on outgoing messages.", defaultValue = "true")
         @NewKey(3)
         boolean outgoingRetain,
-    @Key(value = "Outgoing messages a second, up to 1000000. `0`: no limit.", defaultValue = "0")
+    @Key(value = "Maximum outgoing messages per second, up to 1000000. `0` means no limit.", defaultValue = "0")
         @NewKey(3)
         int rate,
-    @Key("Protocol to name in the TLS handshake of `mqtts`, like `x-amzn-mqtt-ca`.") @NewKey(3)
+    @Key("ALPN protocol name for the TLS handshake with `mqtts`, like `x-amzn-mqtt-ca`.") @NewKey(3)
         @Nullable String alpn,
     @Key(
             value =
-                "If false, any certificate of a trusted authority will do, even that of another host.",
+                "If false, Relais accepts any certificate from a trusted CA, even if it was issued for"
+                    + " another host.",
             defaultValue = "true")
         @NewKey(3)
         boolean checkHostName,
-    @Key("User at the server.") @Nullable String username,
+    @Key("User name on the remote broker.") @Nullable String username,
     @Embedded ConnectionKeys connection,
     @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)
     implements Connector.Settings {

@@ -49,7 +49,8 @@ final class BrokerQuirks {
     wary = Math.max(wary, Math.max(1, unanswered));
     if (culprit != null && strikes.merge(culprit, 1, Integer::sum) == STRIKES_MAX) {
       LOG.warn(
-          "The other broker of the bridge {} closes the connection at {}, so the bridge goes on without it",
+          "The remote broker of the bridge {} closes the connection in response to {}, so the bridge"
+              + " continues without it",
           bridge,
           culprit);
       if (culprit.equals(Suspect.QOS_2)) {

@@ -103,7 +103,7 @@ final class Filters {
     var what = new Suspect(Suspect.Kind.SUBSCRIBE, map.filter(), 0);
     if (!(asker.ask(what, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
         instanceof Packet.Suback answer)) {
-      refused.put(map, link.name + " closes the connection at " + what);
+      refused.put(map, link.name + " closes the connection in response to " + what);
     } else if (answer.reasons().getLast().isError()) {
       refused.put(
           map,

@@ -115,7 +115,7 @@ final class MqttLink implements Link, AutoCloseable {
     out.write(encode(connect));
     out.flush();
     if (!(read() instanceof Packet.Connack answer)) {
-      throw new IOException("it did not answer with CONNACK");
+      throw new IOException("it did not respond with CONNACK");
     }
     if (answer.reason().isError()) {
       throw new HangUp(
@@ -254,7 +254,7 @@ final class MqttLink implements Link, AutoCloseable {
     } catch (EOFException | SocketException unused) {
       throw new HangUp(null, "it closed the connection");
     } catch (SocketTimeoutException unused) {
-      throw new IOException("it did not answer in time");
+      throw new IOException("it did not respond in time");
     } catch (MalformedPacket e) {
       throw new IOException(
           "it does not speak MQTT %s: %s".formatted(version.label(), e.getMessage()));
@@ -312,7 +312,7 @@ final class MqttLink implements Link, AutoCloseable {
   private synchronized long queue(byte[] bytes) {
     unsentBytes.addAndGet((long) bytes.length + PACKET_OVERHEAD_BYTES);
     if (!unsent.offer(bytes)) {
-      fail("it does not read what it is sent");
+      fail("it is not reading from the connection");
     }
     return ++queuedPackets;
   }

@@ -332,7 +332,7 @@ final class Outflow implements Flow {
 
   private Answer.Refused hangUpAt(Pending pending) {
     return new Answer.Refused(
-        "%s closes the connection at a message of %d bytes"
+        "%s closes the connection when sent a message of %d bytes"
             .formatted(to.name(), pending.message.payload().length));
   }
 

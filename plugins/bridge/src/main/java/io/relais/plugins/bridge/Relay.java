@@ -83,7 +83,7 @@ final class Relay {
 
     Packet.Publish message = mapped(original);
     String problem =
-        message == null ? "No entry of the bridge's topics applies" : check.problem(message);
+        message == null ? "No entry in the bridge's topics matches" : check.problem(message);
     if (problem != null) {
       Flow.reject(thread, original, problem);
       if (original.qos() > 0) {

@@ -31,7 +31,7 @@ record Suspect(Kind kind, String topic, int packetId) {
       case QOS_2 -> "QoS 2";
       case STATE_TOPIC -> "its state-topic";
       case SUBSCRIBE -> "the subscription to " + topic;
-      case UNSUBSCRIBE -> "the end of " + topic;
+      case UNSUBSCRIBE -> "the request to unsubscribe from " + topic;
       case MESSAGE -> "the message %d to %s".formatted(packetId, Remote.oneLine(topic));
     };
   }

@@ -61,7 +61,7 @@ final class DamageRecords {
     }
     onNewFile();
     LOG.error(
-        "The history is damaged and begins again. Its files are now in {}: {}", aside, problem);
+        "The history is damaged, so Relais is starting a new one. The damaged files are now in {}: {}", aside, problem);
     return true;
   }
 
@@ -79,7 +79,7 @@ final class DamageRecords {
       found.add(
           new Damage(
               copy.getFileName().toString(),
-              "the write-ahead log of the history was damaged, so the points that were written last before the start are missing. Queries name the gap. Older points are intact. Move the copy of the log in %s elsewhere to end this alarm"
+              "the write-ahead log of the history was damaged, so the last points written before the restart are missing. Queries report the gap. Older points are intact. Move the copy of the log in %s elsewhere to clear this alarm"
                   .formatted(copy),
               false));
     }
@@ -87,7 +87,7 @@ final class DamageRecords {
       found.add(
           new Damage(
               NAME,
-              "a part of the history cannot be read, so some queries fail. Check the disk, and restore a backup that 'relais store verify' accepts. To go on with the damaged file, delete %s, which describes the error"
+              "a part of the history cannot be read, so some queries fail. Check the disk, and restore a backup that 'relais store verify' accepts. To continue with the damaged file, delete %s, which describes the error"
                   .formatted(folder.resolve(UNREADABLE)),
               true));
     }

@@ -215,7 +215,7 @@ public final class DuckHistory implements History, Corrections {
   private void requireSpace() throws IOException {
     if (spareBytes.getAsLong() < SPARE_BYTES_MIN) {
       throw new IOException(
-          "The disk is nearly full; the history continues when "
+          "The disk is nearly full; the history resumes when "
               + (SPARE_BYTES_MIN >> 20)
               + " MiB are free beyond limits.disk-reserve-bytes");
     }
@@ -283,7 +283,8 @@ public final class DuckHistory implements History, Corrections {
           if (admitted != null && !new Overwrite(catalog.database, admitted).run()) {
             rejections.add(
                 admitted.rows().size(),
-                "Too many stored points have the same time to replace their values; delete that range, and import again");
+                "Too many stored points with matching timestamps would have to be replaced; delete that"
+                    + " range, and import again");
           }
           maintenance.onWritten();
           return true;
@@ -293,7 +294,7 @@ public final class DuckHistory implements History, Corrections {
   /// The follower tries again when this node has learned that the upgrade is finalized.
   private static Catalog currentFormat(Catalog catalog) throws SQLException {
     if (catalog.hasOldFormat) {
-      throw new SQLException("The history takes corrections after the upgrade is finalized");
+      throw new SQLException("The history accepts corrections only after the upgrade is finalized");
     }
     return catalog;
   }

@@ -330,7 +330,7 @@ final class HistoryFile implements AutoCloseable {
     try {
       Database root = database;
       if (root == null) {
-        throw new IOException("The history is being opened again after a failure; try again");
+        throw new IOException("The history is being reopened after a failure; try again");
       }
       Database own = root.another();
       try (own) {

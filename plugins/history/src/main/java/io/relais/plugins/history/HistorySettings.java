@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 public record HistorySettings(
     @Key(
             value =
-                "When points are deleted, unless their rule has its own retention. `never` keeps them.",
+                "How long points are kept, unless their rule has its own retention. `never` keeps them forever.",
             defaultValue = "30d")
         Duration retention,
-    @Key(value = "The most series in all measurements together.", defaultValue = "100000")
+    @Key(value = "Maximum number of series across all measurements.", defaultValue = "100000")
         int series,
     @Key(
-            value = "Memory for the database, outside of the heap. At least 64MiB.",
+            value = "Off-heap memory for the database. At least 64MiB.",
             defaultValue = "256MiB")
         @Applies(Effect.RESTART)
         long memoryBytes,
-    @Key(value = "How long a query can take. 1s to 1h.", defaultValue = "10s")
+    @Key(value = "Query timeout, 1s to 1h.", defaultValue = "10s")
         Duration queryTimeout)
     implements History.Settings {
 

@@ -106,7 +106,7 @@ final class MeasurementWriter {
         batch.points().stream().filter(point -> point.timeNanos() >= oldestNanos).toList();
     if (points.size() < batch.points().size()) {
       rejections.add(
-          batch.points().size() - points.size(), "The time of a point is older than the retention");
+          batch.points().size() - points.size(), "A point is older than the retention period");
     }
     columns.widen(points, room);
     List<StoredSeries> added = new ArrayList<>();
@@ -184,10 +184,10 @@ final class MeasurementWriter {
     String key = Series.key(point.tags());
     StoredSeries known = measurement.series.get(key);
     if (known == null && room.series <= 0) {
-      return "The history has too many series for a new one (telemetry.history.series)";
+      return "The history has too many series to add another (telemetry.history.series)";
     }
     if (known == null && !columns.hasTags(point)) {
-      return "The measurement has too many different tags for a new one";
+      return "The measurement has too many different tags to add another";
     }
     StoredSeries series = known == null ? new StoredSeries(lastSeries + 1, key) : known;
     long grown = known == null ? series.heapBytes() : 0;

@@ -100,7 +100,7 @@ final class SqlGuard {
               : function.isEmpty() || FUNCTIONS.contains(function),
           "The function "
               + function
-              + " is not available here. For all of DuckDB, export the data as Parquet");
+              + " is not available here. To use all DuckDB features, export the data as Parquet");
     }
   }
 

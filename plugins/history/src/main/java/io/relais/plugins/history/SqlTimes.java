@@ -81,7 +81,7 @@ final class SqlTimes {
       return TimeSpellings.read(text);
     } catch (DateTimeException e) {
       throw new QueryFailure(
-          "'" + text + "' is not a time; write it like 2026-03-01T12:00:00+01:00");
+          "'" + text + "' is not a valid time; write it like 2026-03-01T12:00:00+01:00");
     }
   }
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// The keys that the sinks over HTTP share. Each declares `url` itself.
 public record HttpKeys(
     String url,
-    @Key("User for HTTP basic authentication, or of InfluxDB 1.") @Nullable String username,
-    @Key(value = "Password of the user.", secret = true) @Nullable String password,
+    @Key("User name for HTTP basic authentication or InfluxDB 1.") @Nullable String username,
+    @Key(value = "Password for `username`.", secret = true) @Nullable String password,
     @Key(value = ConnectionKeys.PASSWORD_FILE, mustExist = true, setBy = SetBy.FILE)
         @Nullable Path passwordFile,
     @Key(value = "Bearer token, or token for InfluxDB 2 or 3.", secret = true)
@@ -29,7 +29,7 @@ public record HttpKeys(
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path tokenFile,
-    @Key("Headers of each request. They can contain secrets.") List<HeaderKeys> headers,
+    @Key("Headers sent with each request. They can contain secrets.") List<HeaderKeys> headers,
     @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout,
     @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
     @Key(value = ConnectionKeys.INSECURE, defaultValue = "false") boolean insecure) {

@@ -115,7 +115,7 @@ final class HttpPermissions implements PermissionSource {
         request.setHeader(header.name(), new Secret(header.value(), header.valueFile()).read());
       } catch (IllegalArgumentException e) { // its message quotes the secret
         throw new IOException(
-            "the header " + header.name() + " contains characters that it cannot have");
+            "the header " + header.name() + " contains invalid characters");
       }
     }
     try {
@@ -169,7 +169,7 @@ final class HttpPermissions implements PermissionSource {
       return Decision.DENY;
     }
     if (status / 100 != 2) {
-      throw new IOException("it answered with status " + status);
+      throw new IOException("it responded with status " + status);
     }
     return switch (format) {
       case GO_AUTH_STATUS -> Decision.ALLOW;
@@ -190,7 +190,7 @@ final class HttpPermissions implements PermissionSource {
   private static Decision field(String body, String name, Map<String, Decision> meanings)
       throws IOException {
     String wrong =
-        "its answer must be JSON whose field %s is one of %s"
+        "its response must be JSON whose field %s is one of %s"
             .formatted(name, new TreeSet<>(meanings.keySet()));
     try {
       return ANSWERS.readTree(body).properties().stream()

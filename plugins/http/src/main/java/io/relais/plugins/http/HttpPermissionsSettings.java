@@ -17,23 +17,25 @@ import org.jspecify.annotations.Nullable;
 /// The keys of a web service that is asked about each topic.
 public record HttpPermissionsSettings(
     @Key(
-            "URL of the service: `https`, or `http` on this machine. Its path and query can contain placeholders.")
+            "URL of the service. Use `https`, or `http` for a service on this machine. The path and"
+                + " query can contain placeholders.")
         String url,
     @Key(
             value =
-                "What the service expects and answers. Those of mosquitto-go-auth end with its `response_mode`.",
+                "Request and response format of the service. For mosquitto-go-auth, choose the format"
+                    + " whose name ends with your `response_mode`.",
             defaultValue = "emqx")
         Format format,
     @Key(
             value =
-                "How the fields are sent: with POST as `json` or a `form`, or with GET in the `query`.",
+                "How the fields are sent: in a POST body (`json` or `form`), or as GET parameters (`query`).",
             defaultValue = "json")
         Encoding encoding,
     @Key(
-            value = "Fields of the request, like `user=${username}`. Default: those of the format.",
+            value = "Request fields, like `user=${username}`. The default depends on `format`.",
             defaultValue = "")
         List<String> fields,
-    @Key("Headers of each request.") List<HeaderKeys> headers,
+    @Key("Headers sent with each request.") List<HeaderKeys> headers,
     @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
     @Key(value = "Allows `http` to another machine.", defaultValue = "false") boolean insecure,
     @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "5s") Duration timeout)

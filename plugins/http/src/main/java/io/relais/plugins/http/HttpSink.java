@@ -50,7 +50,7 @@ final class HttpSink implements Sink {
   void check(String measurement) throws IOException, InterruptedException {
     HttpSender.Response answer = post(measurement, List.of());
     if (!answer.isSuccess()) {
-      throw answer.failure("For a batch without points, " + requests.describe(answer));
+      throw answer.failure("For an empty batch, " + requests.describe(answer));
     }
   }
 

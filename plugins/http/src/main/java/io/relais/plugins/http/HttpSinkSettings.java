@@ -10,7 +10,7 @@ import java.io.IOException;
 /// A service that takes batches of points as JSON.
 public record HttpSinkSettings(
     @Key(
-            value = "Address of the service: `https`, or `http` on this machine.",
+            value = "URL of the service. Use `https`, or `http` for a service on this machine.",
             example = "https://example.com/points")
         String url,
     @Embedded HttpKeys http)
@@ -39,7 +39,7 @@ public record HttpSinkSettings(
   public String test() throws IOException, InterruptedException {
     try (var sink = new HttpSink(endpoint())) {
       sink.check("");
-      return address() + " accepted a batch without points.";
+      return address() + " accepted an empty batch.";
     }
   }
 

@@ -13,24 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// A database in InfluxDB.
 public record InfluxSinkSettings(
     @Key(
-            value = "Address of the server: `https`, or `http` on this machine.",
+            value = "URL of the server. Use `https`, or `http` for a server on this machine.",
             example = "http://127.0.0.1:8086")
         String url,
     @Key(value = "Major version of InfluxDB: 1, 2 or 3.", defaultValue = "1", example = "1")
         int version,
-    @Key(value = "Database, in versions 1 and 3.", example = "plant") @Nullable String database,
-    @Key(value = "Organization, in version 2.", example = "acme") @Nullable String org,
-    @Key(value = "Bucket, in version 2.", example = "plant") @Nullable String bucket,
-    @Key("Retention policy, in version 1. Default: that of the database.") @NewKey(3)
+    @Key(value = "Database name, for InfluxDB 1 and 3.", example = "plant") @Nullable String database,
+    @Key(value = "Organization, for InfluxDB 2.", example = "acme") @Nullable String org,
+    @Key(value = "Bucket, for InfluxDB 2.", example = "plant") @Nullable String bucket,
+    @Key("Retention policy, for InfluxDB 1. If omitted, the database's default policy is used.") @NewKey(3)
         @Nullable String retentionPolicy,
     @Key(
-            value = "Name of the measurement. `{rule}` stands for the name of the rule.",
+            value = "Measurement name. `{rule}` is replaced with the rule name.",
             defaultValue = "{rule}")
         @NewKey(3)
         String measurement,
     @Key(
             value =
-                "Replaces everything but letters, digits and `_` in the names of tags and fields, as QuestDB needs it. Default: names stay as they are.",
+                "Replacement for characters other than letters, digits and `_` in tag and field names,"
+                    + " as QuestDB requires. By default, names are unchanged.",
             example = "_")
         @NewKey(4)
         @Nullable String separator,
@@ -56,11 +57,11 @@ public record InfluxSinkSettings(
     violations.require(
         measurement.matches("[^#=\\p{Cntrl}][^=\\p{Cntrl}]{0,199}"),
         "measurement",
-        "must have 1 to 200 characters, without = and without # at its beginning");
+        "must have 1 to 200 characters, and must not contain = or start with #");
     violations.require(
         separator == null || separator.matches("[\\w:-]{1,4}"),
         "separator",
-        "must be like _ or __");
+        "must look like _ or __");
     violations.throwIfAny();
   }
 

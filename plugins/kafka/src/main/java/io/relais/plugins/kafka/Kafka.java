@@ -36,7 +36,7 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
   static ServerAddress parse(String text) {
     ServerAddress url = Toolkit.get().address(text, "kafka", 9092, 9093);
     if (!url.path().isEmpty()) {
-      throw new IllegalArgumentException("has a path; the topic is a separate key");
+      throw new IllegalArgumentException("has a path; the topic is a separate setting");
     }
     return url;
   }
@@ -123,7 +123,7 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
     if (url().isTls()
         && !all.getOrDefault("security.protocol", "SSL").toUpperCase(Locale.ROOT).endsWith("SSL")) {
       throw new IOException(
-          "%s turns TLS off, but url asks for it; remove security.protocol".formatted(file));
+          "%s turns TLS off, but url requires it; remove security.protocol".formatted(file));
     }
     return all;
   }
@@ -151,6 +151,6 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
     violations.require(
         topic.matches("[\\w.-]{1,249}"),
         "topic",
-        "is not the name of a topic in Kafka; use letters, digits, '.', '_' and '-'");
+        "is not a valid Kafka topic name; use letters, digits, '.', '_' and '-'");
   }
 }

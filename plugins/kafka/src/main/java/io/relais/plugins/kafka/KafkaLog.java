@@ -150,7 +150,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
     // Kafka lowers min.insync.replicas to the number of replicas.
     if (isReplicated() && partitions.getFirst().replicas().size() == 1) {
       throw new IOException(
-          "%s has only one replica, but cluster.log.replicas is %d. Give the topic more replicas, or set that key to 1"
+          "%s has only one replica, but cluster.log.replicas is %d. Give the topic more replicas, or change that setting to 1"
               .formatted(this, replicas));
     }
     var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);

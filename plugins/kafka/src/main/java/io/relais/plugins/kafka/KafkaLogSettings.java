@@ -15,9 +15,9 @@ public record KafkaLogSettings(
             value = "Address of the server: `kafka://HOST:PORT`, or `kafkas://` for TLS.",
             example = "kafka://127.0.0.1:9092")
         String url,
-    @Key(value = "Topic in Kafka.", defaultValue = "relais-log") String topic,
+    @Key(value = "Kafka topic.", defaultValue = "relais-log") String topic,
     @Key(
-            value = "Replication factor of the topic, 1 to 15. Use 1 only to try it out.",
+            value = "Replication factor of the topic, 1 to 15. Use 1 only for testing.",
             defaultValue = "3")
         int replicas,
     @Embedded KafkaKeys client,

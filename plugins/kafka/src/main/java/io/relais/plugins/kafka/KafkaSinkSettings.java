@@ -27,15 +27,16 @@ public record KafkaSinkSettings(
             value = "Address of the server: `kafka://HOST:PORT`, or `kafkas://` for TLS.",
             example = "kafka://127.0.0.1:9092")
         String url,
-    @Key("Topic in Kafka.") String topic,
+    @Key("Kafka topic.") String topic,
     @Key(
             value =
-                "Key of each record. It can contain the named levels of the rule, `{topic}`, `{client}` and `{rule}`.",
+                "Record key. It can contain the rule's named topic levels, `{topic}`, `{client}` and `{rule}`.",
             defaultValue = "{topic}",
             example = "{topic}")
         String key,
     @Key(
-            "What decides the partition, like `{site}`. A number names the partition. Without it, the key decides.")
+            "Value that determines the partition, like `{site}`. A number selects that partition"
+                + " directly. By default, the record key determines the partition.")
         @Nullable String partition,
     @Key(value = RecordFormat.MEANING, defaultValue = "message", example = "message")
         RecordFormat format,
@@ -83,7 +84,7 @@ public record KafkaSinkSettings(
           .formatted(topic, requireNonNull(found.get(topic)).partitions().size());
     } catch (ExecutionException | KafkaException e) {
       if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-        return "Kafka answers, but has no topic %s yet. Create it, unless Kafka creates topics by itself"
+        return "Kafka is reachable, but has no topic %s yet. Create it, unless Kafka creates topics automatically"
             .formatted(topic);
       }
       throw kafka().url().failure(e);

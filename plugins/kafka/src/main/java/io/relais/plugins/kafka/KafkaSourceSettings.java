@@ -17,10 +17,10 @@ public record KafkaSourceSettings(
             value = "Address of the server: `kafka://HOST:PORT`, or `kafkas://` for TLS.",
             example = "kafka://127.0.0.1:9092")
         String url,
-    @Key("Topic in Kafka.") String topic,
-    @Key("Consumer group. Without it: `relais-` and the name of the source.")
+    @Key("Kafka topic.") String topic,
+    @Key("Consumer group. Defaults to `relais-` followed by the source name.")
         @Nullable String group,
-    @Key(value = "Where a new consumer group begins.", defaultValue = "latest") Start start,
+    @Key(value = "Where a new consumer group starts reading.", defaultValue = "latest") Start start,
     @Embedded KafkaKeys client,
     @Key(ConnectionKeys.USERNAME) @Nullable String username,
     @Embedded ConnectionKeys access,

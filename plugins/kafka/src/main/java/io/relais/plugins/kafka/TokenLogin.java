@@ -65,7 +65,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
         asked.error("no_token", "cannot get a token: " + e.getMessage(), null);
       } catch (InterruptedException unused) {
         Thread.currentThread().interrupt();
-        asked.error("no_token", "the client stops", null);
+        asked.error("no_token", "the client is stopping", null);
       }
     }
   }

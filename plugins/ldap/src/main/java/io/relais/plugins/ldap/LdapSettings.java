@@ -21,12 +21,13 @@ public record LdapSettings(
     @Key(
             "DN of a user, like `uid=${username},ou=devices,dc=example,dc=com`, or `${username}@example.com` for Active Directory. Use it instead of `base-dn` if you have no service account.")
         @Nullable String userDn,
-    @Key("Where the service account searches for users.") @Nullable String baseDn,
-    @Key("Filter of the search. Without it: `(uid=${username})`.") @Nullable String filter,
-    @Key("Where Relais searches for the groups of a user. Without it, users have no groups.")
+    @Key("Base DN under which the service account searches for users.") @Nullable String baseDn,
+    @Key("User search filter. Defaults to `(uid=${username})`.") @Nullable String filter,
+    @Key("Base DN under which Relais searches for a user's groups. If omitted, users have no groups.")
         @Nullable String groupBaseDn,
     @Key(
-            "Filter of that search, with `${dn}` or `${username}`. Without it: `member`, `uniqueMember` or `memberUid` names the user.")
+            "Group search filter, containing `${dn}` or `${username}`. The default matches groups that"
+                + " list the user in `member`, `uniqueMember` or `memberUid`.")
         @Nullable String groupFilter,
     @Key("DN of the service account.") @Nullable String username,
     @Embedded ConnectionKeys access,
@@ -41,7 +42,7 @@ public record LdapSettings(
       violations.require(
           LdapUsers.Search.isDn(groupBaseDn),
           "group-base-dn",
-          "is not like ou=groups,dc=example,dc=com");
+          "must look like ou=groups,dc=example,dc=com");
       violations.parses("group-filter", groups(groupBaseDn, groupFilter)::check);
     } else {
       violations.require(groupFilter == null, "group-base-dn", "is missing; group-filter needs it");
@@ -54,10 +55,10 @@ public record LdapSettings(
               && username == null
               && !access.hasPassword(),
           "user-dn",
-          "is set together with keys for a search; remove it, or remove base-dn, filter, username and password");
+          "is set together with search settings; remove it, or remove base-dn, filter, username and password");
     } else if (baseDn != null) {
       violations.require(
-          LdapUsers.Search.isDn(baseDn), "base-dn", "is not like ou=devices,dc=example,dc=com");
+          LdapUsers.Search.isDn(baseDn), "base-dn", "must look like ou=devices,dc=example,dc=com");
       violations.parses(
           "filter", () -> LdapUsers.Search.parse(baseDn, requireNonNullElse(filter, USUAL_FILTER)));
       violations.require(

@@ -26,7 +26,7 @@ public sealed interface LdapUsers {
       Matcher parts = TEMPLATE.matcher(template);
       if (!parts.matches() || !DN.isValidDN(parts.group(2))) {
         throw new IllegalArgumentException(
-            "is not like uid=${username},ou=devices,dc=example,dc=com");
+            "must look like uid=${username},ou=devices,dc=example,dc=com");
       }
       return new Direct(parts.group(1), parts.group(2));
     }
@@ -51,7 +51,7 @@ public sealed interface LdapUsers {
     static Principal parse(String template, @Nullable String baseDn) {
       String domain = template.substring(PREFIX.length());
       if (!domain.matches("[\\w-]+(\\.[\\w-]+)*")) {
-        throw new IllegalArgumentException("is not like ${username}@example.com");
+        throw new IllegalArgumentException("must look like ${username}@example.com");
       }
       return new Principal(domain, baseDn == null ? "dc=" + domain.replace(".", ",dc=") : baseDn);
     }

@@ -47,7 +47,7 @@ final class BoundedExpression implements Libraries.Expression {
           "is not a JSONata expression: "
               + problem(e)
               + (text.matches("(?s).*(==|&&|\\|\\|).*")
-                  ? ". Write = for ==, and for &&, or for ||"
+                  ? ". Use '=' instead of '==', 'and' instead of '&&', and 'or' instead of '||'"
                   : ""),
           e);
     }
@@ -86,7 +86,7 @@ final class BoundedExpression implements Libraries.Expression {
     } catch (RuntimeException | Error e) { // the library throws a plain Error for some arguments
 
       effort.throwIfExceeded("The expression");
-      throw new Unreadable(Reason.EXPRESSION, "The expression has failed: " + problem(e) + ".");
+      throw new Unreadable(Reason.EXPRESSION, "The expression failed: " + problem(e) + ".");
     } finally {
       root = null;
       patterns.clear();
@@ -95,7 +95,7 @@ final class BoundedExpression implements Libraries.Expression {
   }
 
   private void onEntry(@Nullable Object context) {
-    effort.require(++depth <= DEPTH_MAX, "calls itself too deeply");
+    effort.require(++depth <= DEPTH_MAX, "recurses too deeply");
     effort.spend(EvaluationBudget.STEP);
     rehearse(context);
   }
@@ -112,7 +112,7 @@ final class BoundedExpression implements Libraries.Expression {
   }
 
   private void weigh(@Nullable Object value, int level) {
-    effort.require(level <= Trees.DEPTH_MAX, "makes a value that is nested too deeply");
+    effort.require(level <= Trees.DEPTH_MAX, "produces a value that is nested too deeply");
     effort.spend(
         EvaluationBudget.VALUE + (value instanceof String text ? (long) text.length() : 0));
     if (value instanceof List<?> list) {

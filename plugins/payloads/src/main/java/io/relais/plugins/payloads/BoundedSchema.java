@@ -75,7 +75,7 @@ final class BoundedSchema implements Libraries.Schema {
       throw new IllegalArgumentException("is not JSON: " + e.getOriginalMessage(), e);
     } catch (RuntimeException | StackOverflowError e) {
       throw new IllegalArgumentException(
-          "is not a JSON Schema that needs no other files: " + e.getMessage(), e);
+          "is not a self-contained JSON Schema: " + e.getMessage(), e);
     }
     if (wrong != null) {
       throw new IllegalArgumentException("is not a JSON Schema: " + wrong);
@@ -114,10 +114,10 @@ final class BoundedSchema implements Libraries.Schema {
       wrong = firstError(schema, JsonMapper.shared().readTree(Trees.json(value)));
     } catch (RuntimeException | StackOverflowError e) {
       effort.throwIfExceeded("The schema");
-      wrong = requireNonNullElse(e.getMessage(), "the schema refers to itself without end");
+      wrong = requireNonNullElse(e.getMessage(), "the schema refers to itself in an infinite loop");
     }
     if (wrong != null) {
-      throw new Unreadable(Reason.SCHEMA, "The payload does not fit the schema: " + wrong + ".");
+      throw new Unreadable(Reason.SCHEMA, "The payload does not match the schema: " + wrong + ".");
     }
   }
 

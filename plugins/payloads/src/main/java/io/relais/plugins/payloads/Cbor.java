@@ -63,11 +63,11 @@ final class Cbor {
     for (int tag : REFERRING_TAGS) {
       if (parser.getCurrentTags().contains(tag)) {
         throw invalid(
-            "the tag " + tag + " is an extension; let the sender write plain maps and texts");
+            "the tag " + tag + " is an extension; configure the sender to write plain maps and strings");
       }
     }
     return switch (parser.currentToken()) {
-      case null -> throw invalid("it is cut off");
+      case null -> throw invalid("it is truncated");
       case START_OBJECT -> {
         Map<String, @Nullable Object> members = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {

@@ -114,7 +114,7 @@ final class EvaluationBudget {
       } catch (CompletionException e) {
         require(
             !(e.getCause() instanceof StackOverflowError),
-            "repeats a group too often for this text; write [\\s\\S]* for (.|\\n)*");
+            "repeats a group too often for this string; use [\\s\\S]* instead of (.|\\n)*");
         throw e.getCause() instanceof RuntimeException cause ? cause : e;
       }
     }

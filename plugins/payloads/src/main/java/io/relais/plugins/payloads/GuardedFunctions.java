@@ -101,7 +101,7 @@ final class GuardedFunctions {
 
   private double replacing(List<?> args) {
     if (at(args, 3) != null) { // the library would replace within its own replacements
-      throw new JException("$replace takes no limit in rules");
+      throw new JException("$replace does not accept a limit in rules");
     }
     double groups = (double) text(args, 2).chars().filter(c -> c == '$').count();
     return matches(args) * (size(args, 2) + groups * size(args, 0));

@@ -42,7 +42,7 @@ final class MessagePackReader {
       }
       return tree;
     } catch (IOException | MessagePackException | DateTimeException | ArithmeticException e) {
-      throw invalid(requireNonNullElse(e.getMessage(), "it is cut off"));
+      throw invalid(requireNonNullElse(e.getMessage(), "it is truncated"));
     }
   }
 
@@ -77,7 +77,7 @@ final class MessagePackReader {
         for (int left = from.unpackMapHeader(); left > 0; left--) {
           Object key = value(depth + 1);
           if (key == null || Trees.isContainer(key)) {
-            throw invalid("a key is neither a text nor a number");
+            throw invalid("a key is neither a string nor a number");
           }
           members.put(Trees.text(key), value(depth + 1));
         }
@@ -95,7 +95,7 @@ final class MessagePackReader {
   /// The library would allocate any announced length.
   private byte[] bytes(int count) throws IOException, Unreadable {
     if (count > length) {
-      throw invalid("it is cut off");
+      throw invalid("it is truncated");
     }
     return from.readPayload(count);
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record PayloadSettings(
     @Key(
             value =
-                "How long an expression or a JSON Schema can take for one message. 10ms to 10s.",
+                "Timeout for evaluating an expression or a JSON Schema on one message, 10ms to 10s.",
             defaultValue = "1s")
         Duration timeout)
     implements Libraries {

@@ -113,7 +113,7 @@ final class ProtoFile {
                           file.getOptions(), !isEdition && file.getSyntax() == Syntax.PROTO_3)));
     } catch (RuntimeException | StackOverflowError e) {
       throw new IllegalArgumentException(
-          "is not the text of a .proto file: "
+          "is not valid .proto source: "
               + requireNonNullElse(e.getMessage(), "it is nested too deeply"),
           e);
     }

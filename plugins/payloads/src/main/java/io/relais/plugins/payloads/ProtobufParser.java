@@ -52,7 +52,7 @@ final class ProtobufParser implements Libraries.Parser {
     while (from.hasNext() && !requireNonNull(file.fields(root)).containsKey(from.next())) {
       from.skip();
       if (!from.hasNext()) {
-        throw new InvalidProtobuf("it has none of its fields");
+        throw new InvalidProtobuf("it contains none of that message's fields");
       }
     }
   }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param dot what stands in a routing key for a dot in a topic; null: the dot itself
 record Conversion(@Nullable String dot) {
   static final String DOT =
-      "What stands in a routing key for a dot in a topic, like `%2E`. Without it, the level `v1.2` is two words.";
+      "String that represents a topic's dots in a routing key, like `%2E`. If omitted, the topic level"
+          + " `v1.2` becomes two words in the routing key.";
 
   // RabbitMQ's own MQTT plugin uses these headers.
   private static final String REPLY_TOPIC = "x-reply-to-topic";

@@ -16,7 +16,7 @@ public record RabbitMqLogSettings(
             value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
             example = "amqp://127.0.0.1:5672")
         String url,
-    @Key(value = "Stream queue in RabbitMQ.", defaultValue = "relais-log") String queue,
+    @Key(value = "RabbitMQ stream queue.", defaultValue = "relais-log") String queue,
     @Key(ConnectionKeys.USERNAME) @Nullable String username,
     @Embedded ConnectionKeys access,
     @Key(value = LogKeys.TIMEOUT, defaultValue = "5s") Duration timeout)

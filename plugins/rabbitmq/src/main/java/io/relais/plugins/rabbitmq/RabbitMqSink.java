@@ -102,7 +102,7 @@ final class RabbitMqSink implements Sink {
       if (returned.contains(one.id())) {
         receipts.onRefused(
             one,
-            "RabbitMQ: no queue takes the routing key %s; create or bind one".formatted(key(one)));
+            "RabbitMQ: no queue matches the routing key %s; create or bind one".formatted(key(one)));
       } else if (isAck) {
         receipts.onStored(one);
       }
@@ -165,7 +165,7 @@ final class RabbitMqSink implements Sink {
     // With a fixed key, no message can be at fault.
     if (!returned.isEmpty() && routingKey.names().isEmpty()) {
       throw new IOException(
-          "no queue takes the routing key %s; create or bind one".formatted(routingKey.text()));
+          "no queue matches the routing key %s; create or bind one".formatted(routingKey.text()));
     }
   }
 

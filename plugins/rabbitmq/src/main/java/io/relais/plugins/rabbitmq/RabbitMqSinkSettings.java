@@ -24,14 +24,15 @@ public record RabbitMqSinkSettings(
             value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
             example = "amqp://127.0.0.1:5672")
         String url,
-    @Key(value = "Exchange. Without it and `queue`: `amq.topic`.", example = "amq.topic")
+    @Key(value = "Exchange to publish to. Defaults to `amq.topic` unless `queue` is set.", example = "amq.topic")
         @Nullable String exchange,
     @Key(
             value =
-                "Routing key. It can contain the named levels of the rule, `{topic}`, `{client}` and `{rule}`. Without it: `{topic}`.",
+                "Routing key. It can contain the rule's named topic levels, `{topic}`, `{client}` and"
+                    + " `{rule}`. Defaults to `{topic}`.",
             example = "{topic}")
         @Nullable String key,
-    @Key(value = "Queue. Use it instead of `exchange` and `key`.", example = "readings")
+    @Key(value = "Queue to publish to. Use it instead of `exchange` and `key`.", example = "readings")
         @Nullable String queue,
     @Key(value = RecordFormat.MEANING, defaultValue = "message", example = "message")
         RecordFormat format,

@@ -17,7 +17,7 @@ public record RabbitMqSourceSettings(
             value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
             example = "amqp://127.0.0.1:5672")
         String url,
-    @Key("Queue in RabbitMQ.") String queue,
+    @Key("RabbitMQ queue.") String queue,
     @Key(Conversion.DOT) @NewKey(3) @Nullable String dot,
     @Key(ConnectionKeys.USERNAME) @Nullable String username,
     @Embedded ConnectionKeys access,

@@ -72,7 +72,7 @@ final class EntryStream implements AutoCloseable {
 
   void sendAll() throws IOException {
     if (unanswered.isOverdue(opened.elapsedTimeMs())) {
-      throw new IOException("The node does not answer");
+      throw new IOException("The node is not responding");
     }
     writing.lock();
     try {
@@ -182,7 +182,7 @@ final class EntryStream implements AutoCloseable {
   }
 
   private void onFailure(Exception cause) {
-    LOG.debug("The connection of the log to {} has ended: {}", follower.getId(), cause.toString());
+    LOG.debug("The log connection to {} was closed: {}", follower.getId(), cause.toString());
     abort();
   }
 

@@ -33,7 +33,7 @@ enum Frame {
 
   static Frame kindOf(byte[] frame) throws IOException {
     if (frame.length == 0 || frame[0] < 0 || frame[0] >= ALL.size()) {
-      throw new IOException("A frame of the log is of no known kind");
+      throw new IOException("A log frame has an unknown type");
     }
     return ALL.get(frame[0]);
   }

@@ -115,14 +115,14 @@ final class GrpcLine implements Line {
               ? answers.take()
               : answers.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
       if (answer == null) {
-        throw new SocketTimeoutException("The node does not answer");
+        throw new SocketTimeoutException("The node is not responding");
       }
       return answer.get();
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("Nobody needs the answer any more");
+      throw new InterruptedIOException("The response is no longer needed");
     }
   }
 

@@ -41,7 +41,7 @@ final class GrpcServer {
     try {
       grpc.start();
     } catch (IOException e) {
-      throw new LogFailure("The log cannot answer members of version 1.0", e);
+      throw new LogFailure("The log cannot respond to members running version 1.0", e);
     }
     return grpc;
   }
@@ -72,7 +72,7 @@ final class GrpcServer {
       probe.bind(new InetSocketAddress(bind.getHostString(), bind.getPort()));
     } catch (IOException e) {
       throw new LogFailure(
-          "Cannot listen on %s:%d for the log of the cluster: %s. While a member runs version 1.0, a node needs the port 100 above that of cluster.bind too"
+          "Cannot listen on %s:%d for the cluster log: %s. While any member runs version 1.0, each node also needs the cluster.bind port plus 100"
               .formatted(bind.getHostString(), bind.getPort(), e.getMessage()),
           e);
     }

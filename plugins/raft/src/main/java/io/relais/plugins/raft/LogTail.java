@@ -87,7 +87,8 @@ final class LogTail {
               .formatted(last + 1, end, file, synced));
     }
     LOG.warn(
-        "The log is incomplete after entry {}, as a power cut can leave it. Dropping the rest of {} from byte {}",
+        "The log is incomplete after entry {}, which can happen after a power failure. Dropping the rest"
+            + " of {} from byte {}",
         last,
         file,
         end);

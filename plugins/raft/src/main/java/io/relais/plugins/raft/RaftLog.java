@@ -126,7 +126,7 @@ public final class RaftLog implements Consensus.Log {
     return new LogFailure(
         failure instanceof IOException
             ? "The log in " + settings.folder() + " cannot be opened"
-            : "The log in %s cannot be read (%s). If the other nodes work, move the data directory away, and this node copies their data. If they do not, see `relais cluster recover --help`"
+            : "The log in %s cannot be read (%s). If the other nodes are healthy, move the data directory away, and this node will copy their data. Otherwise, see `relais cluster recover --help`"
                 .formatted(settings.folder(), failure.getCause()),
         failure);
   }
@@ -274,9 +274,9 @@ public final class RaftLog implements Consensus.Log {
       if (early == null || early.isSuccess()) {
         return true;
       }
-      LOG.debug("An entry was not taken", early.getException());
+      LOG.debug("An entry was not accepted", early.getException());
     } catch (IOException | RuntimeException e) {
-      LOG.debug("An entry was not taken", e);
+      LOG.debug("An entry was not accepted", e);
     }
     return false;
   }
@@ -312,7 +312,7 @@ public final class RaftLog implements Consensus.Log {
                 (reply, failure) -> {
                   if (failure != null || !reply.isSuccess()) {
                     LOG.warn(
-                        "The log could not be shortened",
+                        "The log could not be compacted",
                         failure != null ? failure : reply.getException());
                   }
                 });
@@ -329,7 +329,7 @@ public final class RaftLog implements Consensus.Log {
                 peers(members.stream().filter(settings.votes().negate()).toList()))
             .build();
     ask(
-        "The members of the cluster did not become " + members,
+        "The cluster membership could not be changed to " + members,
         () ->
             server.setConfigurationAsync(
                 new SetConfigurationRequest(
@@ -339,7 +339,7 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public void transferLeadership(String to) {
     ask(
-        "The leader did not become " + to,
+        "Leadership could not be transferred to " + to,
         () ->
             server.transferLeadershipAsync(
                 new TransferLeadershipRequest(
@@ -392,7 +392,7 @@ public final class RaftLog implements Consensus.Log {
       server.close();
       ratis.endRole(division);
     } catch (IOException | IllegalStateException e) {
-      LOG.warn("The log did not close well", e);
+      LOG.warn("The log did not close cleanly", e);
     }
   }
 }

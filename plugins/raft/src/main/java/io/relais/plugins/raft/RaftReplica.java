@@ -122,7 +122,7 @@ final class RaftReplica extends BaseStateMachine {
       root = root.getCause(); // only this one says what is wrong with the disk
     }
     failed.accept(
-        new LogFailure("The log of the cluster cannot be written: " + root.getMessage(), cause));
+        new LogFailure("The cluster log cannot be written: " + root.getMessage(), cause));
   }
 
   // ---- checkpoints

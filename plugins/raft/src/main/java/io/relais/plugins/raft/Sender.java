@@ -193,7 +193,7 @@ final class Sender extends LogAppenderBase {
   /// Call this between making a request and sending it: the next leader may have changed the log.
   void requireLeading() throws IOException {
     if (!isRunning()) {
-      throw new IOException("This node does not lead any more");
+      throw new IOException("This node is no longer the leader");
     }
   }
 

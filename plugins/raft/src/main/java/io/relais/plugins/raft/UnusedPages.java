@@ -36,7 +36,7 @@ final class UnusedPages {
         Object segment =
             foreign("MemorySegment").getMethod("ofBuffer", Buffer.class).invoke(null, pages);
         if ((int) madvise().invoke(segment, (long) pages.remaining(), MADV_DONTNEED) != 0) {
-          LOG.debug("The system does not take the write buffer back");
+          LOG.debug("The operating system did not reclaim the write buffer");
         }
       }
     } catch (Throwable e) { // it only costs memory

@@ -62,7 +62,7 @@ final class MissedEntries {
       if (!String.valueOf(e.getMessage()).matches("(NOPERM|ERR unknown).*")) {
         throw e;
       }
-      giveUp("its user needs the permission +xinfo");
+      giveUp("its user needs the +xinfo permission");
     }
   }
 

@@ -34,7 +34,7 @@ public final class Redis {
     ServerUrl url = ServerUrl.parse(text, "redis", 6379, 6379);
     if (!url.path().matches("\\d{0,4}")) {
       throw new IllegalArgumentException(
-          "has a path that is not the number of a database, like /0");
+          "has a path that is not a database number, like /0");
     }
     return url;
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// A Redis server with users.
 public record RedisDirectorySettings(
     @Key("Address of the server: `redis://HOST:PORT/DATABASE`, or `rediss://` for TLS.") String url,
-    @Key(value = "Key of a user.", defaultValue = "mqtt_user:${username}") String key,
+    @Key(value = "Redis key for each user.", defaultValue = "mqtt_user:${username}") String key,
     @Key(
             value =
                 "What the key holds: a `hash` with the fields `password_hash` and optionally `salt`, as in EMQX, or the password hash as a `string`, as in mosquitto-go-auth.",

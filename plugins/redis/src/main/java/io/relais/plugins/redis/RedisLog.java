@@ -111,7 +111,7 @@ public record RedisLog(Remote remote, String stream, int replicas) implements Lo
         long have = replicas == 0 ? 0 : writing.waitReplicas(replicas, remote.timeoutMillis() / 2);
         if (have < replicas) {
           throw new IOException(
-              "%s: %d replicas confirm, but cluster.log.replicas is %d. Start the replicas, or set it to 0 if there are none"
+              "%s: %d replicas confirmed, but cluster.log.replicas is %d. Start the replicas, or change that setting to 0 if there are none"
                   .formatted(remote.url(), have, replicas));
         }
       } catch (JedisException e) {

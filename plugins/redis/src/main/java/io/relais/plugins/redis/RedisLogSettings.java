@@ -16,7 +16,7 @@ public record RedisLogSettings(
             value = "Address of the server: `redis://HOST:PORT`, or `rediss://` for TLS.",
             example = "redis://127.0.0.1:6379")
         String url,
-    @Key(value = "Stream in Redis.", defaultValue = "relais-log") String stream,
+    @Key(value = "Redis stream.", defaultValue = "relais-log") String stream,
     @Key(
             value = "How many replicas must confirm an entry, up to 15. Use 0 if there are none.",
             defaultValue = "1")

@@ -95,7 +95,7 @@ final class RedisSink implements Sink {
     }
     receipts.onRefused(
         part.getFirst(),
-        "Redis closes the connection at an entry of %d bytes (proto-max-bulk-len, client-query-buffer-limit)"
+        "Redis closes the connection when sent an entry of %d bytes (proto-max-bulk-len, client-query-buffer-limit)"
             .formatted(part.getFirst().body().length));
   }
 
@@ -121,7 +121,7 @@ final class RedisSink implements Sink {
       } else if (REFUSAL.matcher(String.valueOf(e.getMessage())).lookingAt()) {
         receipts.onRefused(
             one,
-            "Redis refuses an entry for %s: %s".formatted(stream.fill(one::value), e.getMessage()));
+            "Redis refused an entry for %s: %s".formatted(stream.fill(one::value), e.getMessage()));
       } else {
         failure = e;
       }

@@ -24,10 +24,11 @@ public record RedisSinkSettings(
             example = "redis://127.0.0.1:6379")
         String url,
     @Key(
-            "Stream in Redis. It can contain the named levels of the rule, `{topic}`, `{client}` and `{rule}`.")
+            "Redis stream. The name can contain the rule's named topic levels, `{topic}`, `{client}` and"
+                + " `{rule}`.")
         String stream,
     @Key(
-            value = "About how many entries a stream keeps. `0`: all.",
+            value = "Approximate number of entries to keep in each stream. `0` keeps all entries.",
             defaultValue = "0",
             example = "100000")
         long maxLength,
@@ -71,7 +72,7 @@ public record RedisSinkSettings(
         return "The stream %s has %d entries".formatted(stream, redis.xlen(stream));
       }
       redis.ping();
-      return "Redis answers";
+      return "Redis is reachable";
     } catch (JedisException e) {
       throw remote().failure(e);
     }

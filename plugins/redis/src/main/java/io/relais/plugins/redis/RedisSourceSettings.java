@@ -17,10 +17,10 @@ public record RedisSourceSettings(
             value = "Address of the server: `redis://HOST:PORT`, or `rediss://` for TLS.",
             example = "redis://127.0.0.1:6379")
         String url,
-    @Key("Stream in Redis.") String stream,
-    @Key("Consumer group. Without it: `relais-` and the name of the source.")
+    @Key("Redis stream.") String stream,
+    @Key("Consumer group. Defaults to `relais-` followed by the source name.")
         @Nullable String group,
-    @Key(value = "Where a new consumer group begins.", defaultValue = "latest") Start start,
+    @Key(value = "Where a new consumer group starts reading.", defaultValue = "latest") Start start,
     @Key(ConnectionKeys.USERNAME) @Nullable String username,
     @Embedded ConnectionKeys access,
     @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout)

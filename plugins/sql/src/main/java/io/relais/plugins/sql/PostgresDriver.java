@@ -17,7 +17,7 @@ final class PostgresDriver {
       var driver = Class.forName("org.postgresql.Driver").asSubclass(Driver.class);
       return requireNonNull(driver.getConstructor().newInstance().connect(url, properties));
     } catch (ReflectiveOperationException e) {
-      throw new SQLException("The driver of PostgreSQL cannot be loaded", e);
+      throw new SQLException("The PostgreSQL driver cannot be loaded", e);
     }
   }
 }

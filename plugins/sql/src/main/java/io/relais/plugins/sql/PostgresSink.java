@@ -117,7 +117,7 @@ public final class PostgresSink implements Sink {
       return pending.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new IOException(
-          "%s did not answer within %d ms".formatted(destination.address(), timeoutMillis), e);
+          "%s did not respond within %d ms".formatted(destination.address(), timeoutMillis), e);
     } catch (ExecutionException e) {
       String reason = String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
       throw new IOException(destination.address() + ": " + Toolkit.oneLine(reason), e);

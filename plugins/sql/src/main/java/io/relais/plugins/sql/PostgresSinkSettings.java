@@ -23,16 +23,17 @@ public record PostgresSinkSettings(
             example = "postgresql://127.0.0.1:5432")
         String url,
     @Key("Database.") String database,
-    @Key(value = "Schema of the tables.", defaultValue = "public") String schema,
+    @Key(value = "Schema that contains the tables.", defaultValue = "public") String schema,
     @Key(ConnectionKeys.USERNAME) String username,
-    @Key(value = "Password of the user.", secret = true) @Nullable String password,
+    @Key(value = "Password for `username`.", secret = true) @Nullable String password,
     @Key(value = ConnectionKeys.PASSWORD_FILE, mustExist = true, setBy = SetBy.FILE)
         @Nullable Path passwordFile,
     @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "30s") Duration timeout,
     @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
     @Key(
             value =
-                "Allows a connection to another machine without verified TLS, although anybody on the way can read the data.",
+                "Allows a connection to another machine without verified TLS. Anyone on the network path"
+                    + " can then read the data.",
             defaultValue = "false")
         boolean insecure)
     implements Sink.Settings {
@@ -63,7 +64,7 @@ public record PostgresSinkSettings(
     // Parameters would reach the driver, which can load classes and read files.
     if (Urls.host(parsed) == null || !url.matches("postgres(ql)?://[^/?#@%]+/?")) {
       throw new IllegalArgumentException(
-          "is not like postgresql://example.com:5432; database, username and password are separate keys");
+          "must look like postgresql://example.com:5432; database, username and password are separate settings");
     }
   }
 

@@ -97,7 +97,7 @@ final class PostgresTable {
     }
     if (!opened.columns.keySet().containsAll(KEY)) {
       throw new SQLException(
-          "the table %s lacks the column time or point_id; rename the table or the rule, or use another schema"
+          "the table %s lacks the time or point_id column; rename the table or the rule, or use another schema"
               .formatted(opened.table));
     }
     return opened;
@@ -180,7 +180,7 @@ final class PostgresTable {
         rows.toString());
     return new Bisector.Stored(
         incomplete,
-        "The table %s has no column for '%s'; Relais adds columns only up to %d"
+        "The table %s has no column for '%s'; Relais stops adding columns at the limit of %d"
             .formatted(table, unplaced, COLUMNS_MAX));
   }
 

@@ -31,7 +31,7 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
         given.replaceFirst("^postgres:", "postgresql:").replaceFirst("^mariadb:", "mysql:");
     if (!text.matches("(postgresql|mysql)://[^/?#]+/[^/?#]+")) {
       throw new IllegalArgumentException(
-          "is not like postgresql://example.com:5432/database or mysql://example.com:3306/database");
+          "must look like postgresql://example.com:5432/database or mysql://example.com:3306/database");
     }
     return text.startsWith(POSTGRESQL)
         ? ServerUrl.parse(text, POSTGRESQL, 5432, 5432)
@@ -110,7 +110,7 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
                     ? JsonMapper.shared().readValue(text, String[].class)
                     : text.split(",", -1);
       } catch (JacksonException e) {
-        throw new SQLException("the column groups begins with [, but is not a JSON array of names");
+        throw new SQLException("the groups column begins with [, but is not a JSON array of names");
       }
       return Stream.of(names)
           .filter(Objects::nonNull)

@@ -19,7 +19,7 @@ public record SqlDirectorySettings(
         String query,
     @Key("How the passwords in the database are hashed.") HashConfiguration hash,
     @Key("User that Relais connects as.") String username,
-    @Key(value = "Password of that user.", secret = true) @Nullable String password,
+    @Key(value = "Password for `username`.", secret = true) @Nullable String password,
     @Key(value = ConnectionKeys.PASSWORD_FILE, mustExist = true) @Nullable Path passwordFile,
     @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
     @Key(value = ConnectionKeys.INSECURE, defaultValue = "false") boolean insecure,

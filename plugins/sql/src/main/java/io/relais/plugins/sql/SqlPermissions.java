@@ -58,7 +58,8 @@ final class SqlPermissions implements PermissionSource {
     }
     if (text.chars().filter(c -> c == '?').count() != 2) {
       throw new IllegalArgumentException(
-          "needs a placeholder like ${username}, or the user name and the access as $1 and $2, or as two ?");
+          "needs a placeholder like ${username}, or the user name and the access type as $1 and $2, or"
+              + " as two ? parameters");
     }
     return new SqlQuery(text, List.of("username", ACCESS));
   }

@@ -14,10 +14,10 @@ public record SqlPermissionsSettings(
             "Address of the database: `postgresql://HOST:PORT/DATABASE`, or `mysql://HOST:PORT/DATABASE` for MySQL and MariaDB.")
         String url,
     @Key(
-            "The query of EMQX, with placeholders like `${username}`, or the `aclquery` of mosquitto-go-auth.")
+            "An EMQX-style query with placeholders like `${username}`, or a mosquitto-go-auth `aclquery`.")
         String query,
     @Key("User that Relais connects as.") String username,
-    @Key(value = "Password of that user.", secret = true) @Nullable String password,
+    @Key(value = "Password for `username`.", secret = true) @Nullable String password,
     @Key(value = ConnectionKeys.PASSWORD_FILE, mustExist = true) @Nullable Path passwordFile,
     @Key(value = ConnectionKeys.CA, mustExist = true) @Nullable Path ca,
     @Key(value = ConnectionKeys.INSECURE, defaultValue = "false") boolean insecure,

@@ -23,7 +23,7 @@ variable "names" {
 }
 
 variable "ssh_public_key" {
-  description = "Lets root log in on these machines. So do the keys of the project."
+  description = "SSH public key for logging in as root. The project's SSH keys also work."
   type        = string
 }
 
@@ -69,7 +69,7 @@ variable "clients_from" {
 }
 
 variable "client_ports" {
-  description = "The ports of MQTT and WebSocket, without and with TLS."
+  description = "The MQTT and WebSocket ports, with and without TLS."
   type        = list(number)
   default     = [1883, 8883, 8083, 8084]
 }
