@@ -41,8 +41,7 @@ final class CertsCommand implements Runnable {
       names = "--host",
       paramLabel = "NAME",
       description =
-          "Another name or address of the server, besides localhost, 127.0.0.1 and ::1."
-              + " Repeatable.")
+          "Additional server name or address, besides localhost, 127.0.0.1 and ::1. Repeatable.")
   List<String> hosts = List.of();
 
   @Option(
@@ -56,8 +55,7 @@ final class CertsCommand implements Runnable {
       paramLabel = "NODE",
       split = ",",
       description =
-          "Create certificates for the nodes of a cluster instead, with an authority of their own:"
-              + " n1,n2,n3.")
+          "Create certificates for these cluster nodes instead, with a separate CA: n1,n2,n3.")
   List<String> nodes = List.of();
 
   @Option(
@@ -68,24 +66,24 @@ final class CertsCommand implements Runnable {
 
   @Option(
       names = "--renew",
-      description = "With --cluster: new certificates of the same authority.")
+      description = "With --cluster: issue new certificates from the same CA.")
   boolean renew;
 
   @Option(
       names = "--new-authority",
       description =
-          "With --cluster: new certificates of a new authority. The old one stays trusted.")
+          "With --cluster: issue new certificates from a new CA. The old CA stays trusted.")
   boolean newAuthority;
 
   @Option(
       names = "--drop-old-authority",
       description =
-          "With --cluster: trust only the new authority, when all nodes have its certificates.")
+          "With --cluster: trust only the new CA. Use this once all nodes have their new certificates.")
   boolean dropOldAuthority;
 
   @Option(
       names = "--rsa",
-      description = "Create RSA keys, for devices without elliptic curves, like older Tasmota.")
+      description = "Create RSA keys, for devices without elliptic curve support, like older Tasmota versions.")
   boolean rsa;
 
   @Option(names = "--force", description = "Overwrite existing files.")
@@ -108,7 +106,7 @@ final class CertsCommand implements Runnable {
         return;
       }
       if (renew || newAuthority || dropOldAuthority) {
-        throw wrong("This is for the certificates of a cluster: name its nodes with --cluster");
+        throw wrong("This option is for cluster certificates: name the nodes with --cluster");
       }
       Map<String, String> files = make();
       List<String> existing =
@@ -157,7 +155,7 @@ final class CertsCommand implements Runnable {
       throw wrong("--rsa is for the certificates of a server and its clients, not for --cluster");
     }
     if (nodes.contains("ca")) {
-      throw wrong("--cluster ca: the files of the authority have this name; choose another one");
+      throw wrong("--cluster ca: this name is reserved for the CA files; choose another one");
     }
     PrintWriter out = spec.commandLine().getOut();
     var files = new NodeCertificates(dir, nodes, Duration.ofDays(days), out);

@@ -50,13 +50,14 @@ final class ConfigCommand implements Runnable {
       name = "check",
       mixinStandardHelpOptions = true,
       description =
-          "Checks the configuration and the files that it names. Prints OK or every mistake (exit code 2).")
+          "Checks the configuration and the files it refers to. Prints OK or every error (exit code 2).")
   void check(
       @Mixin ConfigurationOptions options,
       @Option(
               names = "--without-files",
               description =
-                  "Check only the keys, as in CI, where certificates and password files are missing.")
+                  "Check only the settings, for example in CI, where certificates and password files are"
+                      + " missing.")
           boolean withoutFiles) {
     PrintWriter out = spec.commandLine().getOut();
     List<String> warnings =
@@ -67,14 +68,14 @@ final class ConfigCommand implements Runnable {
     out.println(
         options.isEmpty()
             ? "OK. This checked the defaults; use -c FILE to check a file"
-            : withoutFiles ? "OK. The files that it names were not checked" : "OK");
+            : withoutFiles ? "OK. Referenced files were not checked" : "OK");
     out.flush();
   }
 
   @Command(
       name = "show",
       mixinStandardHelpOptions = true,
-      description = "Prints every key with its value, and where the value comes from.")
+      description = "Prints every setting with its value, and where the value comes from.")
   void show(@Mixin ConfigurationOptions options) {
     Loaded loaded = options.load();
     PrintWriter out = spec.commandLine().getOut();
@@ -100,7 +101,7 @@ final class ConfigCommand implements Runnable {
   @Command(
       name = "reference",
       mixinStandardHelpOptions = true,
-      description = "Prints every key with its type, default and meaning as Markdown.")
+      description = "Prints every setting with its type, default and description as Markdown.")
   void reference() {
     PrintWriter out = spec.commandLine().getOut();
     out.print(Reference.markdown());
@@ -112,9 +113,9 @@ final class ConfigCommand implements Runnable {
       mixinStandardHelpOptions = true,
       description = {
         "Converts a mosquitto.conf to a Relais configuration.",
-        "Settings that Relais does not have are listed with their line, and as comments at the top"
-            + " of the result.",
-        "Exit code 1: a line is not understood, or a listener, bridge or user is left out. 2: a node would not start with the written file."
+        "Unsupported settings are listed with their line numbers, and as comments at the top of the result.",
+        "Exit code 1: a line is not understood, or a listener, bridge or user is left out. Exit code 2:"
+            + " a node would not start with the generated file."
       })
   int takeOver(
       @Parameters(paramLabel = "mosquitto.conf", description = "The file to convert.") Path file,
@@ -177,13 +178,13 @@ final class ConfigCommand implements Runnable {
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     long bytes = Long.parseLong(jvm.getVMOption(option).getValue());
     // HotSpot says 0 where direct memory may take as much as the heap.
-    return bytes == 0 ? "as much as the heap" : (bytes >> 20) + "MiB";
+    return bytes == 0 ? "same as the heap" : (bytes >> 20) + "MiB";
   }
 
   private static String jvmOrigin(String option) {
     String given = System.getenv().getOrDefault("RELAIS_JVM_OPTIONS", "");
     return given.contains(option)
         ? "environment RELAIS_JVM_OPTIONS"
-        : "default of the launcher; to change it, set RELAIS_JVM_OPTIONS=" + option + "...";
+        : "launcher default; to change it, set RELAIS_JVM_OPTIONS=" + option + "...";
   }
 }

@@ -19,7 +19,7 @@ final class ConfigurationOptions {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Set one key, for example limits.payload-bytes=2MiB. Repeatable.")
+      description = "Override one setting, for example limits.payload-bytes=2MiB. Repeatable.")
   List<String> set = List.of();
 
   @Option(
@@ -31,7 +31,8 @@ final class ConfigurationOptions {
   @Option(
       names = "--lan",
       description =
-          "Serve MQTT, WebSocket and the dashboard on the local network. Other machines need a password. A file and other options override this.")
+          "Serve MQTT, WebSocket and the dashboard on the local network. Other machines need a password."
+              + " A configuration file and other options override this.")
   boolean lan;
 
   /// Whether none is given.

@@ -61,7 +61,7 @@ final class LanGuide {
       return scheme + local(bound) + path;
     }
     if (own.isEmpty()) {
-      return scheme + local(bound) + path + " (found no network with IPv4)";
+      return scheme + local(bound) + path + " (no IPv4 network found)";
     }
     return String.join(
         " or ",
@@ -102,7 +102,7 @@ final class LanGuide {
     Path file = node.firstPasswordFile();
     return file == null
         ? "Sign in as 'admin' with the password that you chose."
-        : "Unless you changed it, the password of the account 'admin' is in " + file;
+        : "Unless you changed it, the password of the 'admin' account is in " + file;
   }
 
   private static String addUser(Relais node) {

@@ -43,7 +43,7 @@ final class NodeCertificates {
         if (Files.exists(dir.resolve(file(node, ".crt")))
             || Files.exists(dir.resolve(file(node, ".key")))) {
           throw new CommandFailure(
-              "%s already contains the certificate of %s. Use --renew to replace it, or --force to begin again with a new authority"
+              "%s already contains the certificate of %s. Use --renew to replace it, or --force to start over with a new CA"
                   .formatted(dir, node));
         }
       }
@@ -51,7 +51,7 @@ final class NodeCertificates {
     issue(force || !Files.exists(dir.resolve(TRUSTED)) ? newAuthority("") : kept());
     String node = nodes.getFirst();
     out.println("Give each node " + TRUSTED + " and its own certificate and key.");
-    out.println("Keep " + KEY + " in a safe place: you need it to renew them.");
+    out.println("Keep " + KEY + " in a safe place: you need it to renew the certificates.");
     out.println("Then add this to the relais.yaml of " + node + ", and likewise for the others:");
     out.println("  cluster:");
     out.println("    tls:");
@@ -62,12 +62,12 @@ final class NodeCertificates {
 
   void renew() throws IOException {
     issue(kept());
-    out.println("Give each node its new certificate and key, in any order. They need no restart.");
+    out.println("Give each node its new certificate and key, in any order. No restart is needed.");
   }
 
   void changeAuthority() throws IOException {
     issue(newAuthority(read(TRUSTED)));
-    out.println(TRUSTED + " now also has the new authority. No step needs a restart:");
+    out.println(TRUSTED + " now also contains the new CA. No step needs a restart:");
     out.println("1. Give all nodes " + TRUSTED + ".");
     out.println("2. Give each node its new certificate and key.");
     out.println("3. Run this command with --drop-old-authority instead, and repeat step 1.");
@@ -77,11 +77,11 @@ final class NodeCertificates {
     String trusted = read(TRUSTED);
     if (trusted.indexOf(END) == trusted.lastIndexOf(END)) {
       throw new CommandFailure(
-          "%s has only one authority, so nothing was dropped. To change it, begin with --new-authority"
+          "%s contains only one CA, so nothing was dropped. To replace the CA, begin with --new-authority"
               .formatted(dir.resolve(TRUSTED)));
     }
     write(TRUSTED, kept().certificatePem());
-    out.println(dir.resolve(TRUSTED) + " now has only the new authority. Give it to all nodes.");
+    out.println(dir.resolve(TRUSTED) + " now contains only the new CA. Give this file to all nodes.");
   }
 
   private CertificateAuthority newAuthority(String stillTrusted) throws IOException {
@@ -99,7 +99,7 @@ final class NodeCertificates {
     String trusted = read(TRUSTED);
     if (!Files.exists(dir.resolve(KEY))) {
       throw new CommandFailure(
-          "%s has %s, but not its key %s. Put the key back, or use --new-authority with the names of all nodes"
+          "%s contains %s, but not its private key %s. Put the key back, or use --new-authority with the names of all nodes"
               .formatted(dir, TRUSTED, KEY));
     }
     try {
@@ -107,7 +107,7 @@ final class NodeCertificates {
       return CertificateAuthority.of(new CertificateAuthority.Issued(first, read(KEY)));
     } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new IOException(
-          "%s and %s in %s are not those of `relais certs` (%s). Restore them, or use --new-authority"
+          "%s and %s in %s are not the files that `relais certs` created (%s). Restore them, or use --new-authority"
               .formatted(TRUSTED, KEY, dir, e.getMessage()),
           e);
     }
@@ -123,7 +123,7 @@ final class NodeCertificates {
     out.println("Wrote to " + dir + ": " + String.join(", ", written));
     out.println();
     out.println(
-        "They are valid for %d days. The alarm certificate-expires reminds you before they end."
+        "The certificates are valid for %d days. The certificate-expires alarm reminds you before they expire."
             .formatted(
                 Math.min(
                     lifetime.toDays(), Duration.between(Instant.now(), authority.end()).toDays())));

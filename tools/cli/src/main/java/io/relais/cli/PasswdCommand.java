@@ -29,12 +29,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "passwd",
     mixinStandardHelpOptions = true,
-    description = "Adds, changes or deletes a user of a password file.",
+    description = "Adds, changes or deletes a user in a password file.",
     footer = {
       "",
       "On a terminal, the command asks for the password twice. Otherwise it reads the first line of"
           + " standard input.",
-      "To use the file, set the configuration key authentication.password-file."
+      "To use the file, set authentication.password-file in the configuration."
     })
 final class PasswdCommand implements Runnable {
   private static final String QUICK = "sha512-pbkdf2";
@@ -57,16 +57,16 @@ final class PasswdCommand implements Runnable {
       names = "-H",
       paramLabel = "HASH",
       description =
-          "argon2id (default), or sha512-pbkdf2, which is far quicker, but protects only passwords"
-              + " that nobody can guess.")
+          "argon2id (default) or sha512-pbkdf2, which is much faster but safe only for passwords that"
+              + " cannot be guessed.")
   @Nullable String algorithm;
 
   @Option(
       names = "--scram",
       negatable = true,
       description =
-          "Store a SCRAM verifier, so that the user can log in with SCRAM-SHA-256. It is easier to"
-              + " crack than the usual hash. Default: what the user has now.")
+          "Store a SCRAM verifier, so that the user can log in with SCRAM-SHA-256. A verifier is easier"
+              + " to crack than the usual hash. Default: keep the user's current setting.")
   @Nullable Boolean scram;
 
   @Parameters(index = "0", paramLabel = "FILE", description = "Password file.")

@@ -21,10 +21,10 @@ import picocli.CommandLine.Spec;
     name = "recover",
     mixinStandardHelpOptions = true,
     description = {
-      "Continues with the data of one stopped node, when the cluster cannot get a majority again.",
-      "It applies the whole log of this node, and makes the node the first of a new cluster. The"
-          + " configuration says who the members are, or that it is a single node. Without one, they"
-          + " stay the same. The files from before stay in the data directory."
+      "Recovers from the data of one stopped node when the cluster cannot regain a majority.",
+      "Applies this node's entire log and makes it the first node of a new cluster. The configuration"
+          + " defines the new members, or a single node. Without a configuration, the members stay the same."
+          + " The previous files are kept in the data directory."
     })
 final class RecoverCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
@@ -32,7 +32,7 @@ final class RecoverCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "DIRECTORY",
-      description = "Data directory. Default: the key 'data' of the configuration.")
+      description = "Data directory. Default: the 'data' setting.")
   @Nullable Path directory;
 
   @Mixin ConfigurationOptions options = new ConfigurationOptions();
@@ -42,7 +42,7 @@ final class RecoverCommand implements Callable<Integer> {
       paramLabel = "ENTRY",
       split = ",",
       description =
-          "Leave out this entry of the log, because it ends every node. Their output names it. Repeatable.")
+          "Skip a log entry that crashes every node. The nodes' output identifies the entry. Repeatable.")
   List<Long> skipped = List.of();
 
   @Override
@@ -56,15 +56,15 @@ final class RecoverCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         recovered.lastEntry() <= 0
-            ? "Kept all that this node had applied:"
-            : "Kept all that this node had, up to entry " + recovered.lastEntry() + " of the log:");
+            ? "Kept everything this node had applied:"
+            : "Kept all of this node's data, up to entry " + recovered.lastEntry() + " of the log:");
     StoreCommand.print(recovered.checked(), out);
     out.println();
     recovered.notes().forEach(note -> out.println(note + "."));
     out.println(
-        "The files from before are in "
+        "The previous files are in "
             + recovered.kept()
-            + ". Delete that folder when all is well.");
+            + ". Delete that folder once everything works.");
     out.println(nextStep(recovered, configuration));
     out.flush();
     return recovered.checked().isSound() ? 0 : Failures.FAILED;
@@ -83,6 +83,6 @@ final class RecoverCommand implements Callable<Integer> {
                 .formatted(String.join(" or ", others), recovered.node());
     return configuration.cluster() == null || configuration.cluster().log() == null
         ? next
-        : next + " Before that, begin a new log: see docs/external-log.md.";
+        : next + " Before that, start a new log: see docs/external-log.md.";
   }
 }

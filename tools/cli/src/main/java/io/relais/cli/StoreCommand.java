@@ -55,7 +55,7 @@ final class StoreCommand implements Runnable {
         index = "0",
         arity = "0..1",
         paramLabel = "DIRECTORY",
-        description = "Data directory. Default: the key 'data' of the configuration.")
+        description = "Data directory. Default: the 'data' setting.")
     @Nullable Path directory;
 
     @Mixin ConfigurationOptions options = new ConfigurationOptions();
@@ -183,7 +183,8 @@ final class StoreCommand implements Runnable {
       @Option(
               names = "--isolated",
               description =
-                  "Make a copy for trying out: it runs no bridge, source, sink, webhook, channel or ACME, and joins no cluster.")
+                  "Restore a test copy that runs no bridges, sources, sinks, webhooks, channels or ACME,"
+                      + " and does not join a cluster.")
           boolean isIsolated)
       throws IOException {
     String given = passphrase.read();
@@ -194,13 +195,13 @@ final class StoreCommand implements Runnable {
     out.printf(
         "%-18s %s%n", "history", StoreFiles.hasHistory(into) ? "restored" : "not in this backup");
     out.printf(
-        "%-18s %s%n", "secrets", restored.hasAllKeys() ? "restored" : "their key is missing");
+        "%-18s %s%n", "secrets", restored.hasAllKeys() ? "restored" : "encryption key is missing");
     if (!restored.hasAllKeys()) {
       out.printf(
           "  Restore into an empty directory with %s, or start the node with secrets.key or secrets.key-file.%n",
           restored.hasPassphrase() ? "--passphrase-file" : "the right --key-file");
       out.println(
-          "  Without the key, a certificate of ACME is ordered anew"
+          "  Without the key, any ACME certificate is ordered again"
               + (restored.missing().isEmpty() ? "." : ", and you must enter these again:"));
       restored.missing().forEach(name -> out.println("    " + Printable.line(name)));
     }
@@ -212,8 +213,8 @@ final class StoreCommand implements Runnable {
     if (!restored.hasAllKeys() && (keyFile != null || given != null)) {
       throw new IOException(
           keyFile == null
-              ? "This backup has no passphrase, or lacks a key. All else is restored"
-              : keyFile + " lacks a key of this backup. All else is restored");
+              ? "This backup has no passphrase, or lacks an encryption key. Everything else was restored"
+              : keyFile + " lacks a key that this backup needs. Everything else was restored");
     }
     return checked.isSound() ? 0 : Failures.FAILED;
   }
@@ -233,8 +234,10 @@ final class StoreCommand implements Runnable {
             : Printable.line(String.join(", ", outgoing)));
     out.println(
         isIsolated
-            ? "  This copy is isolated. Only sources of users and permissions stay on, also in a configuration file."
-            : "  A configuration file can add more. If the real node still runs, restore with --isolated, or this copy takes its messages.");
+            ? "  This copy is isolated, even if you use a configuration file. Only authentication and"
+                + " authorization sources stay enabled."
+            : "  A configuration file can add more. If the original node is still running, restore with"
+                + " --isolated, or this copy will take its messages.");
   }
 
   @Command(
@@ -251,12 +254,13 @@ final class StoreCommand implements Runnable {
               names = "--temp-dir",
               paramLabel = "DIR",
               description =
-                  "Where there is room for the unpacked backup. Default: that of the system.")
+                  "Directory with enough space for the unpacked backup. Default: the system's temporary"
+                      + " directory.")
           @Nullable Path scratch,
       @Option(
               names = "--key-file",
               paramLabel = "FILE",
-              description = "Also check that this copy of secret.key fits.")
+              description = "Also check that this copy of secret.key matches the backup.")
           @Nullable Path keyFile,
       @Mixin PassphraseOption passphrase)
       throws IOException {
@@ -268,7 +272,7 @@ final class StoreCommand implements Runnable {
             keysIn(keyFile),
             given);
     if (!restored.hasAllKeys() && (keyFile != null || given != null)) {
-      throw new IOException("This key or passphrase does not open all secrets of the backup");
+      throw new IOException("This key or passphrase does not decrypt all secrets in the backup");
     }
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
@@ -276,7 +280,7 @@ final class StoreCommand implements Runnable {
         "secrets",
         restored.hasAllKeys()
             ? "complete"
-            : "not checked; a restore needs their key or passphrase");
+            : "not checked; a restore needs the encryption key or passphrase");
     print(restored.checked(), out);
     out.flush();
     return restored.checked().isSound() ? 0 : Failures.FAILED;
@@ -288,14 +292,15 @@ final class StoreCommand implements Runnable {
       name = "reset-password",
       mixinStandardHelpOptions = true,
       description =
-          "Gives an account of the dashboard a new password, and prints it. The node may run. In a cluster, use any one node.")
+          "Resets the password of a dashboard account and prints it. The node can be running. In a"
+              + " cluster, use any one node.")
   void resetPassword(
       @Mixin Directory directory,
       @Option(
               names = "--account",
               paramLabel = "NAME",
               defaultValue = "admin",
-              description = "Default: admin, which is created if it does not exist.")
+              description = "Account to reset. Default: admin, which is created if it does not exist.")
           String account)
       throws IOException, InterruptedException {
     var reset = new PasswordReset(directory.path(), account);
@@ -305,7 +310,8 @@ final class StoreCommand implements Runnable {
     out.println(
         works
             ? "It works now, and the account's sessions have ended."
-            : "It does not work yet. The node takes it as soon as it runs and, in a cluster, has a majority.");
+            : "It does not work yet. It takes effect as soon as the node is running and, in a cluster, has"
+                + " a majority.");
     out.flush();
   }
 
@@ -314,7 +320,7 @@ final class StoreCommand implements Runnable {
   @Command(
       name = "export",
       mixinStandardHelpOptions = true,
-      description = "Exports all data as lines of JSON, including payloads and password hashes.")
+      description = "Exports all data as JSON Lines, including payloads and password hashes.")
   void export(
       @Mixin Directory directory,
       @Option(

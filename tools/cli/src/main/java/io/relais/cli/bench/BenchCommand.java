@@ -43,8 +43,8 @@ import tools.jackson.databind.json.JsonMapper;
     sortOptions = false,
     description = {
       "Puts load on an MQTT server, and reports latencies and lost messages.",
-      "It sends on a fixed schedule and does not wait for answers. Latencies count from the time"
-          + " when a message was due."
+      "It sends on a fixed schedule and does not wait for responses. Latency is measured from each"
+          + " message's scheduled send time."
     },
     footer = {
       "",
@@ -55,16 +55,16 @@ import tools.jackson.databind.json.JsonMapper;
       "  fan-in    many publishers; each subscriber receives all messages",
       "  fan-out   few publishers, many subscribers; each receives all messages",
       "  shared    one group of shared subscribers",
-      "  connect   opens --clients connections, --rate a second, and keeps them open",
-      "  login     logs in with a password and disconnects, --rate times a second",
+      "  connect   opens --clients connections, --rate per second, and keeps them open",
+      "  login     logs in with a password and disconnects, --rate times per second",
       "  offline   pairs whose subscribers go offline, come back and catch up",
-      "  takeover  reconnects with the same client IDs, --rate times a second",
+      "  takeover  reconnects with the same client IDs, --rate times per second",
       "",
       "Exit codes:",
       "  0    success",
       "  1    a connection failed, a QoS 1 or 2 message was lost, or a QoS 2 message",
       "       arrived twice",
-      "  2    wrong usage",
+      "  2    usage error",
       "  130  interrupted by Ctrl-C; bench prints the report so far"
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -95,8 +95,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = {"-h", "--host"},
       paramLabel = "HOST",
       description =
-          "Server to test (default: ${DEFAULT-VALUE}). For a cluster, name its nodes: A:1883,B:1883."
-              + " Clients use them in turn; publisher and subscriber of a pair use different ones.")
+          "Server to test (default: ${DEFAULT-VALUE}). For a cluster, list its nodes: A:1883,B:1883."
+              + " Clients use them in turn; the publisher and subscriber of a pair use different nodes.")
   String host = "localhost";
 
   @Option(
@@ -121,17 +121,17 @@ public final class BenchCommand implements Callable<Integer> {
       names = {"-P", "--pw"},
       paramLabel = "PASSWORD",
       description =
-          "Password. Other users of this machine may see it in the list of processes, so use the"
-              + " environment variable RELAIS_PASSWORD instead.")
+          "Password. Other users of this machine may see it in the process list, so use the"
+              + " RELAIS_PASSWORD environment variable instead.")
   @Nullable String password;
 
-  @Option(names = "--tls", description = "Use TLS and trust the authorities that Java trusts.")
+  @Option(names = "--tls", description = "Use TLS and trust the CAs in Java's trust store.")
   boolean tls;
 
   @Option(
       names = "--cafile",
       paramLabel = "FILE",
-      description = "Use TLS and trust the authorities in this PEM file.")
+      description = "Use TLS and trust the CA certificates in this PEM file.")
   @Nullable Path cafile;
 
   @Option(
@@ -157,7 +157,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = {"-s", "--size"},
       paramLabel = "BYTES",
-      description = "Payload, 24 to 16777216 (default: ${DEFAULT-VALUE}).")
+      description = "Payload size, 24 to 16777216 (default: ${DEFAULT-VALUE}).")
   int size = 256;
 
   @Option(
@@ -199,7 +199,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--warm-up",
       paramLabel = "TIME",
       description =
-          "Load before the measurement, which does not count (default: ${DEFAULT-VALUE}).")
+          "How long to apply load before measuring (default: ${DEFAULT-VALUE}).")
   String warmUp = "2s";
 
   @Option(
@@ -218,15 +218,15 @@ public final class BenchCommand implements Callable<Integer> {
       names = {"-M", "--max-inflight"},
       paramLabel = "COUNT",
       description =
-          "Unacknowledged messages of each publisher. At this limit, the publisher waits (default:"
-              + " ${DEFAULT-VALUE}, or less if an MQTT 5 server allows less).")
+          "Maximum unacknowledged messages per publisher. At this limit, the publisher waits (default:"
+              + " ${DEFAULT-VALUE}, or the MQTT 5 server's limit if lower).")
   int maxInFlight = 1_000;
 
   @Option(
       names = "--loops",
       paramLabel = "COUNT",
       description =
-          "Threads of the load generator, 1 to 64 (default: number of processors, at most 4).")
+          "Load generator threads, 1 to 64 (default: number of processors, at most 4).")
   int loops = Math.min(4, Runtime.getRuntime().availableProcessors());
 
   @Option(
@@ -318,7 +318,7 @@ public final class BenchCommand implements Callable<Integer> {
     within("The size (-s)", size, Stamp.BYTES, SIZE_MAX);
     long perSecond = rate != null ? rate : visiting > 0 ? CONNECTIONS_RATE : MESSAGES_RATE;
     within("The rate (--rate)", perSecond, 1, RATE_MAX);
-    within("The rate of connections (--connect-rate)", connectRate, 1, 100_000);
+    within("The connection rate (--connect-rate)", connectRate, 1, 100_000);
     within("The in-flight window (-M)", maxInFlight, 1, 65_535);
     within("The number of threads (--loops)", loops, 1, 64);
     Duration measured = length("--duration", duration, Duration.ofMillis(100));
@@ -340,7 +340,7 @@ public final class BenchCommand implements Callable<Integer> {
     within("The port (-p)", at, 1, 65_535);
     if (!webSocketPath.startsWith("/")) {
       throw wrong(
-          "The path of the WebSocket (--ws-path) begins with /, not '" + webSocketPath + "'.");
+          "The WebSocket path (--ws-path) must begin with /, not '" + webSocketPath + "'.");
     }
     String secret =
         password != null ? password : username == null ? null : System.getenv("RELAIS_PASSWORD");
@@ -382,7 +382,7 @@ public final class BenchCommand implements Callable<Integer> {
       within("The port (-h)", at, 1, 65_535);
       var address = new InetSocketAddress(name, at);
       if (address.isUnresolved()) {
-        throw wrong("There is no host '" + name + "'.");
+        throw wrong("Unknown host '" + name + "'.");
       }
       servers.add(new Server(name, address));
     }
@@ -453,7 +453,7 @@ public final class BenchCommand implements Callable<Integer> {
   private Duration length(String option, String text, Duration least) {
     Matcher parts = LENGTH.matcher(text);
     if (!parts.matches()) {
-      throw wrong(option + " is a time such as 500ms, 10s, 2m or 1h, not '" + text + "'.");
+      throw wrong(option + " must be a duration such as 500ms, 10s, 2m or 1h, not '" + text + "'.");
     }
     long number = Long.parseLong(parts.group(1));
     String unit = parts.group(2);
@@ -465,7 +465,7 @@ public final class BenchCommand implements Callable<Integer> {
           default -> Duration.ofSeconds(number);
         };
     if (length.compareTo(least) < 0 || length.compareTo(Duration.ofHours(24)) > 0) {
-      throw wrong(option + " is from " + least.toMillis() + "ms to 24h, not '" + text + "'.");
+      throw wrong(option + " must be from " + least.toMillis() + "ms to 24h, not '" + text + "'.");
     }
     return length;
   }
@@ -474,7 +474,7 @@ public final class BenchCommand implements Callable<Integer> {
     return switch (version) {
       case "311", "mqttv311" -> ProtocolVersion.MQTT_3_1_1;
       case "5", "mqttv5" -> ProtocolVersion.MQTT_5;
-      default -> throw wrong("There is no protocol version '" + version + "': use -V 311 or -V 5.");
+      default -> throw wrong("Unknown protocol version '" + version + "': use -V 311 or -V 5.");
     };
   }
 
@@ -524,7 +524,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   private void within(String what, long value, long least, long most) {
     if (value < least || value > most) {
-      throw wrong("%s is from %d to %d, not %d.".formatted(what, least, most, value));
+      throw wrong("%s must be from %d to %d, not %d.".formatted(what, least, most, value));
     }
   }
 

@@ -46,7 +46,7 @@ final class Tally {
     String known =
         errors.size() < ERROR_KINDS_MAX || errors.containsKey(kind)
             ? kind
-            : "others of other kinds";
+            : "other errors";
     errors.computeIfAbsent(known, _ -> new LongAdder()).increment();
   }
 

@@ -82,8 +82,8 @@ final class ConnectOptions {
       paramLabel = "PASSWORD",
       parameterConsumer = NextArgument.class,
       description =
-          "Password. Other users of this machine may see it in the list of processes. Use -P - to"
-              + " enter it, or set the environment variable RELAIS_PASSWORD.")
+          "Password. Other users of this machine may see it in the process list. Use -P - to be"
+              + " prompted, or set the RELAIS_PASSWORD environment variable.")
   @Nullable String passwordOption;
 
   @Option(
@@ -121,19 +121,18 @@ final class ConnectOptions {
       names = {"-M", "--max-inflight"},
       paramLabel = "COUNT",
       description =
-          "Unacknowledged messages of QoS 1 and 2 (default: 20; in MQTT 5, what the server"
-              + " allows).")
+          "Maximum unacknowledged QoS 1 and 2 messages (default: 20; in MQTT 5, the server's limit).")
   @Nullable Integer maxInFlight;
 
   @Option(names = "--nodelay", description = "No effect. Small packets are never delayed.")
   boolean noDelay;
 
-  @Option(names = "--quiet", description = "Print no errors after reading the options.")
+  @Option(names = "--quiet", description = "Suppress errors, except for invalid options.")
   boolean quiet;
 
   @Option(
       names = {"-d", "--debug"},
-      description = "Print what the connection does to standard error.")
+      description = "Print connection activity to standard error.")
   boolean debug;
 
   @Option(
@@ -204,13 +203,13 @@ final class ConnectOptions {
     v5 = versionOf(v5ByDefault);
     if (keepAlive != 0 && (keepAlive < 5 || keepAlive > 65_535)) {
       throw wrong(
-          "The keep alive (-k) is from 5 to 65535 seconds, or 0 for none, not " + keepAlive + ".");
+          "The keep alive (-k) must be from 5 to 65535 seconds, or 0 for none, not " + keepAlive + ".");
     }
     if (port != null && (port < 1 || port > 65_535)) {
-      throw wrong("The port (-p) is from 1 to 65535, not " + port + ".");
+      throw wrong("The port (-p) must be from 1 to 65535, not " + port + ".");
     }
     if (maxInFlight != null && (maxInFlight < 1 || maxInFlight > 65_535)) {
-      throw wrong("The in-flight limit (-M) is from 1 to 65535, not " + maxInFlight + ".");
+      throw wrong("The in-flight limit (-M) must be from 1 to 65535, not " + maxInFlight + ".");
     }
     if (id != null && idPrefix != null) {
       throw wrong("Use either a client ID (-i) or a prefix (-I), not both.");
@@ -267,7 +266,7 @@ final class ConnectOptions {
       }
       case "31", "mqttv31" ->
           throw wrong("This client does not support MQTT 3.1. Use -V 311 or -V 5.");
-      default -> throw wrong("There is no protocol version '" + version + "': use -V 311 or -V 5.");
+      default -> throw wrong("Unknown protocol version '" + version + "': use -V 311 or -V 5.");
     };
   }
 
@@ -295,7 +294,7 @@ final class ConnectOptions {
       }
       case null, default ->
           throw wrong(
-              "A URL (-L) begins with mqtt://, mqtts://, ws:// or wss://, not '" + text + "'.");
+              "A URL (-L) must begin with mqtt://, mqtts://, ws:// or wss://, not '" + text + "'.");
     }
     String named = Urls.host(uri);
     if (named == null) {
@@ -445,7 +444,7 @@ final class ConnectOptions {
       // Falls through to the one message that both mistakes get.
     }
     throw wrong(
-        "The session expiry (-x) is from 0 to 4294967294 seconds, or -1, not '"
+        "The session expiry (-x) must be from 0 to 4294967294 seconds, or -1, not '"
             + sessionExpiry
             + "'.");
   }

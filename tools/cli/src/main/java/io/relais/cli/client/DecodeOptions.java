@@ -25,7 +25,8 @@ final class DecodeOptions {
       arity = "0..1",
       fallbackValue = "auto",
       description =
-          "Print binary payloads as JSON. FORMAT is cbor, msgpack or sparkplug. Without it, the content type, the topic or the bytes tell.")
+          "Print binary payloads as JSON. FORMAT is cbor, msgpack or sparkplug. By default, it is"
+              + " detected from the content type, topic or payload.")
   @Nullable String format;
 
   @Option(
@@ -37,7 +38,7 @@ final class DecodeOptions {
   @Option(
       names = "--proto-message",
       paramLabel = "NAME",
-      description = "The message in that file. Default: the one that no other contains.")
+      description = "Message type in the .proto file. Default: the type that no other message contains.")
   @Nullable String protoMessage;
 
   private @Nullable PayloadPrinter printer;

@@ -34,20 +34,20 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
   private static final Set<Integer> PASSING = Set.of(3, 0x88, 0x89, 0x97, 0x9F);
 
   private static final String WHO_HAS_SCRAM =
-      " In Relais, only users whose password was set with --scram can use SCRAM. As a user from"
-          + " SQL, Redis or LDAP, leave out --scram.";
+      " In Relais, only users whose password was set with --scram can use SCRAM. For a user from SQL,"
+          + " Redis or LDAP, leave out --scram.";
 
   ClientFailure of(Throwable thrown) {
     for (var cause = thrown; cause != null; cause = cause.getCause()) {
       if (String.valueOf(cause.getMessage()).contains("waiting for CONNACK")) {
-        return noMqtt("did not answer within " + ANSWER_SECONDS + " s");
+        return noMqtt("did not respond within " + ANSWER_SECONDS + " s");
       }
       switch (cause) {
         case ClientFailure failure -> {
           return failure;
         }
         case MqttDecodeException _ -> {
-          return noMqtt("answered something else");
+          return noMqtt("sent an unexpected response");
         }
         case Mqtt3ConnAckException refused -> {
           var code = refused.getMqttMessage().getReturnCode();
@@ -92,7 +92,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
         }
         case UnknownHostException _ -> {
           return ClientFailure.general(
-              "There is no host '"
+              "Unknown host '"
                   + host
                   + (host.contains("://")
                       ? "': give only the name with -h, and the port with -p."
@@ -118,7 +118,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
         case WebSocketHandshakeException bad -> {
           return ClientFailure.general(
               address()
-                  + " does not accept WebSocket with MQTT at this path (--ws-path): "
+                  + " does not accept MQTT over WebSocket at this path (--ws-path): "
                   + bad.getMessage()
                   + ".");
         }
@@ -194,7 +194,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
     var message = Objects.requireNonNullElse(refused.getMessage(), "");
     if (message.contains("refused")) {
       return ClientFailure.general(
-          "Connection refused: nothing listens on "
+          "Connection refused: nothing is listening on "
               + address()
               + ". Is the server running, and is"
               + " the port right (-p)?");
@@ -221,7 +221,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
       return ClientFailure.general(
           "The certificate of "
               + address()
-              + " is not trusted: --cafile must name the certificate of its authority.");
+              + " is not trusted: use --cafile with the certificate of its CA.");
     }
     if (all.contains("not an SSL/TLS record")) {
       return ClientFailure.general(
@@ -238,7 +238,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
   private ClientFailure noMqtt(String what) {
     return ClientFailure.general(
         address()
-            + " took the connection and "
+            + " accepted the connection but "
             + what
             + ": it does not seem to speak MQTT here. Is the port right (-p)?");
   }

@@ -67,7 +67,7 @@ final class MessageFormat {
   }
 
   private static IllegalArgumentException incomplete(String format) {
-    return new IllegalArgumentException("The format '" + format + "' ends inside of a sequence.");
+    return new IllegalArgumentException("The format '" + format + "' ends in the middle of a sequence.");
   }
 
   private static char escape(char c) {
@@ -82,7 +82,7 @@ final class MessageFormat {
       case 'v' -> '\u000b';
       default ->
           throw new IllegalArgumentException(
-              "There is no escape '\\"
+              "Unknown escape '\\"
                   + c
                   + "' in a format: use one of \\\\ \\0 \\a \\e \\n \\r \\t \\v.");
     };
@@ -91,9 +91,9 @@ final class MessageFormat {
   private static Piece time(char c) {
     if (Strftime.CONVERSIONS.indexOf(c) < 0) {
       throw new IllegalArgumentException(
-          "There is no time conversion '@"
+          "Unknown time conversion '@"
               + c
-              + "': the letters are "
+              + "': valid letters are "
               + Strftime.CONVERSIONS
               + ".");
     }
@@ -128,7 +128,7 @@ final class MessageFormat {
     }
     if (SIZED.indexOf(kind) < 0 && PLAIN.indexOf(kind) < 0) {
       throw new IllegalArgumentException(
-          "There is no parameter '%"
+          "Unknown parameter '%"
               + kind
               + "': use one of A C D E F I j J l P p q R r S t U x X.");
     }
@@ -147,7 +147,7 @@ final class MessageFormat {
   private static int number(String format, int from, int to) {
     if (to - from > 4) {
       throw new IllegalArgumentException(
-          "A field width has at most four digits, not '" + format.substring(from, to) + "'.");
+          "A field width can have at most four digits, not '" + format.substring(from, to) + "'.");
     }
     return from == to ? 0 : Integer.parseInt(format.substring(from, to));
   }

@@ -14,7 +14,7 @@ final class NextArgument implements IParameterConsumer {
   public void consumeParameters(Stack<String> args, ArgSpec option, CommandSpec command) {
     if (args.isEmpty()) {
       throw new ParameterException(
-          command.commandLine(), "The option '" + option + "' needs a value and has none.");
+          command.commandLine(), "The option '" + option + "' needs a value.");
     }
     var value = args.pop();
     if (option.isMultiValue()) {

@@ -33,7 +33,7 @@ final class PrintOptions {
       description = "Print the topic before the payload.")
   boolean verbose;
 
-  @Option(names = "-N", description = "Do not end messages with a new line.")
+  @Option(names = "-N", description = "Do not print a newline after each message.")
   boolean noEndOfLine;
 
   @Option(
@@ -41,7 +41,7 @@ final class PrintOptions {
       description = "Print each message as a JSON object on one line. Same as -F %%j.")
   boolean json;
 
-  @Option(names = "--pretty", description = "Spread JSON over several lines.")
+  @Option(names = "--pretty", description = "Pretty-print JSON over several lines.")
   boolean pretty;
 
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();

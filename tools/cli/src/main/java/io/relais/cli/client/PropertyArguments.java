@@ -164,7 +164,7 @@ final class PropertyArguments {
     throw new IllegalArgumentException(
         "The property '"
             + identifier
-            + "' is a number from 0 to "
+            + "' must be a number from 0 to "
             + largest
             + ", not '"
             + value

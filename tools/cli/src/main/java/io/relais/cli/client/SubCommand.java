@@ -78,7 +78,7 @@ public final class SubCommand implements Callable<Integer> {
 
   @Option(
       names = "--retain-as-published",
-      description = "MQTT 5: keep the retain flag of the publisher.")
+      description = "MQTT 5: keep the retain flag that the publisher set.")
   boolean retainAsPublished;
 
   @Option(

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 /// Owner: the main thread.
 @SuppressWarnings("CheckReturnValue") // the library's builders change themselves
 final class TlsOptions {
-  @Option(names = "--tls", description = "Use TLS and trust the authorities that Java trusts.")
+  @Option(names = "--tls", description = "Use TLS and trust the CAs in Java's trust store.")
   boolean enabled;
 
   @Option(names = "--tls-use-os-certs", description = "Same as --tls.")
@@ -31,13 +31,13 @@ final class TlsOptions {
   @Option(
       names = "--cafile",
       paramLabel = "FILE",
-      description = "Use TLS and trust the authorities in this file.")
+      description = "Use TLS and trust the CA certificates in this file.")
   @Nullable Path cafile;
 
   @Option(
       names = "--capath",
       paramLabel = "DIR",
-      description = "Use TLS and trust the authorities in this directory (*.crt and *.pem).")
+      description = "Use TLS and trust the CA certificates in this directory (*.crt and *.pem).")
   @Nullable Path capath;
 
   @Option(names = "--cert", paramLabel = "FILE", description = "Certificate of this client.")
@@ -71,7 +71,7 @@ final class TlsOptions {
       throw options.wrong("A client certificate needs both --cert and --key.");
     }
     if (version != null && !version.equals("tlsv1.2") && !version.equals("tlsv1.3")) {
-      throw options.wrong("--tls-version is tlsv1.2 or tlsv1.3, not '" + version + "'.");
+      throw options.wrong("--tls-version must be tlsv1.2 or tlsv1.3, not '" + version + "'.");
     }
   }
 
@@ -123,7 +123,7 @@ final class TlsOptions {
         }
       }
       if (all.isEmpty()) {
-        throw ClientFailure.general("--capath " + capath + " has no file *.crt or *.pem.");
+        throw ClientFailure.general("--capath " + capath + " contains no *.crt or *.pem files.");
       }
     }
     return all;

@@ -24,7 +24,7 @@ final class AccessCommands {
   private AccessCommands() {}
 
   private static String copied(String what, int count, String key) {
-    return "Copied all %s (%d). The file still decides. Delete %s from the configuration, then run: relais ctl config reload"
+    return "Copied all %s (%d). The file still takes precedence. Delete %s from the configuration, then run: relais ctl config reload"
         .formatted(what, count, key);
   }
 
@@ -35,7 +35,7 @@ final class AccessCommands {
       description = "Lists, adds, changes and removes the users that MQTT clients log in as.")
   static final class Users implements Callable<Integer> {
     private static final String SCRAM =
-        "Store a SCRAM verifier, so that the user can log in with SCRAM-SHA-256. It is easier to"
+        "Store a SCRAM verifier, so that the user can log in with SCRAM-SHA-256. A verifier is easier to"
             + " crack than the usual hash.";
 
     @Mixin ApiOptions options = new ApiOptions();
@@ -49,13 +49,13 @@ final class AccessCommands {
     @Command(
         name = "add",
         mixinStandardHelpOptions = true,
-        description = "Adds a user. The password comes from RELAIS_NEW_PASSWORD, or you enter it.")
+        description = "Adds a user. Reads the password from RELAIS_NEW_PASSWORD, or prompts for it.")
     int add(
         @Mixin ApiOptions asked,
         @Option(
                 names = "--group",
                 paramLabel = "GROUP",
-                description = "Put the user into this group. Repeatable.")
+                description = "Add the user to this group. Repeatable.")
             @Nullable List<String> groups,
         @Option(names = "--scram", description = SCRAM) boolean scram,
         @Parameters(paramLabel = "USER", description = "User name.") String username)
@@ -89,7 +89,7 @@ final class AccessCommands {
         @Parameters(
                 index = "1..*",
                 paramLabel = "GROUP",
-                description = "All groups of the user. Without any, the user leaves all groups.")
+                description = "The user's complete list of groups. If omitted, the user is removed from all groups.")
             @Nullable List<String> groups)
         throws IOException {
       return asked.run(
@@ -106,8 +106,8 @@ final class AccessCommands {
         name = "import",
         mixinStandardHelpOptions = true,
         description =
-            "Adds users from a file: CSV with the header username,password[,groups], a JSON array,"
-                + " or a password file of mosquitto_passwd or relais passwd.")
+            "Adds users from a file: CSV with the header username,password[,groups], a JSON array, or a"
+                + " password file from mosquitto_passwd or relais passwd.")
     int importFile(
         @Mixin ApiOptions asked,
         @Mixin AllowOrphans orphans,
@@ -115,8 +115,7 @@ final class AccessCommands {
                 names = "--format",
                 paramLabel = "FORMAT",
                 description =
-                    "csv, json or mosquitto. Default: what the file extension says, or else"
-                        + " mosquitto.")
+                    "csv, json or mosquitto. Default: detected from the file extension, otherwise mosquitto.")
             @Nullable String format,
         @Option(names = "--replace", description = "Change existing users.") boolean replace,
         @Option(names = "--dry-run", description = "Only show what would happen.") boolean dryRun,
@@ -148,7 +147,7 @@ final class AccessCommands {
                 asked.say(
                     "%s%d added, %d replaced, %d refused"
                         .formatted(
-                            dryRun ? "this would give: " : "",
+                            dryRun ? "dry run: " : "",
                             said.get("added").intValue(),
                             said.get("replaced").intValue(),
                             refused[0]));
@@ -163,7 +162,7 @@ final class AccessCommands {
         name = "copy-to-store",
         mixinStandardHelpOptions = true,
         description =
-            "Copies the users of the password file to the store, where you can change them.")
+            "Copies the users from the password file to the store, where you can change them.")
     int copyToStore(@Mixin ApiOptions asked) throws IOException {
       return asked.run(
           api -> {
@@ -212,7 +211,7 @@ final class AccessCommands {
         @Option(
                 names = "--scram",
                 negatable = true,
-                description = SCRAM + " Default: what the user has now.")
+                description = SCRAM + " Default: keep the user's current setting.")
             @Nullable Boolean scram,
         @Parameters(paramLabel = "USER", description = "User name.") String username)
         throws IOException {
@@ -244,7 +243,7 @@ final class AccessCommands {
   @Command(
       name = "authentication",
       mixinStandardHelpOptions = true,
-      description = "Lists the sources that check user names and passwords, in this order.")
+      description = "Lists the sources that check user names and passwords, in the order they are tried.")
   static final class Authentication implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 
@@ -264,7 +263,7 @@ final class AccessCommands {
   @Command(
       name = "accounts",
       mixinStandardHelpOptions = true,
-      description = "Lists, adds, changes and removes accounts of the dashboard and API.")
+      description = "Lists, adds, changes and removes dashboard and API accounts.")
   static final class Accounts implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 
@@ -277,7 +276,7 @@ final class AccessCommands {
         name = "add",
         mixinStandardHelpOptions = true,
         description =
-            "Adds an account. The password comes from RELAIS_NEW_PASSWORD, or you enter it.")
+            "Adds an account. Reads the password from RELAIS_NEW_PASSWORD, or prompts for it.")
     int add(
         @Mixin ApiOptions asked,
         @Option(
@@ -318,7 +317,7 @@ final class AccessCommands {
         @Option(
                 names = "--password",
                 description =
-                    "Set a new password. It comes from RELAIS_NEW_PASSWORD, or you enter it.")
+                    "Set a new password, read from RELAIS_NEW_PASSWORD or a prompt.")
             boolean password,
         @Parameters(paramLabel = "ACCOUNT", description = "Name of the account.") String username)
         throws IOException {
@@ -374,7 +373,7 @@ final class AccessCommands {
     @Command(
         name = "add",
         mixinStandardHelpOptions = true,
-        description = "Creates an API key and prints it. Nobody can see it again.")
+        description = "Creates an API key and prints it. The key cannot be shown again.")
     int add(
         @Mixin ApiOptions asked,
         @Option(
@@ -390,7 +389,7 @@ final class AccessCommands {
                     "Limit the key to this scope, for example clients:read or publish:write."
                         + " Repeatable.")
             @Nullable List<String> scopes,
-        @Parameters(paramLabel = "NAME", description = "The program that uses the key.")
+        @Parameters(paramLabel = "NAME", description = "Name of the program that uses the API key.")
             String name)
         throws IOException {
       return asked.run(
@@ -404,11 +403,11 @@ final class AccessCommands {
           });
     }
 
-    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes a key.")
+    @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes an API key.")
     int remove(
         @Mixin ApiOptions asked,
         @Mixin CreatedKeys created,
-        @Parameters(paramLabel = "ID", description = "ID of the key.") String id)
+        @Parameters(paramLabel = "ID", description = "ID of the API key.") String id)
         throws IOException {
       return asked.run(api -> created.remove(asked, api, "/api/v1/keys/{}", id, "key:" + id));
     }
@@ -446,7 +445,7 @@ final class AccessCommands {
         name = "copy-to-store",
         mixinStandardHelpOptions = true,
         description =
-            "Copies the rules of the configuration file to the store, where you can change them.")
+            "Copies the rules from the configuration file to the store, where you can change them.")
     int copyToStore(@Mixin ApiOptions asked) throws IOException {
       return asked.run(
           api -> {
@@ -459,7 +458,7 @@ final class AccessCommands {
     @Command(
         name = "try",
         mixinStandardHelpOptions = true,
-        description = "Shows what the rules in a JSON file would change, without setting them.")
+        description = "Shows what the rules in a JSON file would change, without applying them.")
     int tryOut(
         @Mixin ApiOptions asked,
         @Parameters(paramLabel = "FILE", description = "JSON array of rules.") Path file)

@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "acme",
     mixinStandardHelpOptions = true,
-    description = "Shows and renews the certificate from an ACME authority.")
+    description = "Shows and renews the ACME certificate.")
 final class AcmeCommands implements Callable<Integer> {
   @Mixin ApiOptions options = new ApiOptions();
 
@@ -22,7 +22,7 @@ final class AcmeCommands implements Callable<Integer> {
   @Command(
       name = "renew",
       mixinStandardHelpOptions = true,
-      description = "Orders a certificate with a new key now, or ends the pause after a failure.")
+      description = "Orders a certificate with a new private key now, or skips the retry delay after a failure.")
   int renew(@Mixin ApiOptions asked) throws IOException {
     return asked.run(
         api ->

@@ -53,14 +53,13 @@ final class ApiOptions {
       names = {"-u", "--user"},
       paramLabel = "ACCOUNT",
       description =
-          "Account to sign in with. The password comes from RELAIS_PASSWORD, or you enter it."
-              + " Default: admin.")
+          "Account to sign in with. The password is read from RELAIS_PASSWORD or a prompt. Default: admin.")
   @Nullable String user;
 
   @Option(
       names = "--cafile",
       paramLabel = "FILE",
-      description = "Trust the authorities in this PEM file, for https.")
+      description = "Trust the CA certificates in this PEM file, for HTTPS.")
   @Nullable Path cafile;
 
   @Option(
@@ -68,13 +67,13 @@ final class ApiOptions {
       description = "Do not check the host name in the certificate. For tests only.")
   boolean insecure;
 
-  @Option(names = "--json", description = "Print the answer of the API as JSON.")
+  @Option(names = "--json", description = "Print the API response as JSON.")
   boolean json;
 
   @Option(
       names = "--node",
       paramLabel = "NODE",
-      description = "In a cluster, ask only this node. Not for data that all nodes share.")
+      description = "In a cluster, query only this node. Does not apply to data that all nodes share.")
   @Nullable String node;
 
   private @Nullable String password;
@@ -119,7 +118,7 @@ final class ApiOptions {
         if (!mayStopNode) {
           throw e;
         }
-        say("Could not sign out at " + url + ". The session expires by itself.");
+        say("Could not sign out at " + url + ". The session will expire automatically.");
       }
       return 0;
     }
@@ -147,7 +146,7 @@ final class ApiOptions {
   private void warnOfMissing(List<String> nodes) {
     if (!nodes.isEmpty()) {
       warn(
-          "%s did not answer, so this is incomplete; see 'relais ctl cluster status'"
+          "%s did not respond, so the result is incomplete; see 'relais ctl cluster status'"
               .formatted(String.join(", ", nodes)));
     }
   }
@@ -254,7 +253,7 @@ final class ApiOptions {
     if (known == null) {
       known =
           password(
-              "Password of " + Objects.requireNonNullElse(user, "admin") + ": ", "RELAIS_PASSWORD");
+              "Password for " + Objects.requireNonNullElse(user, "admin") + ": ", "RELAIS_PASSWORD");
       if (known.isEmpty()) {
         // The node would count it as a wrong one, and soon refuse the right one as well.
         throw new IOException("No password. Set RELAIS_PASSWORD or RELAIS_KEY");

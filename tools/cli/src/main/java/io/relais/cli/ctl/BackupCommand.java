@@ -65,7 +65,9 @@ public final class BackupCommand implements Callable<Integer> {
       options.warn(StoredSecrets.READABLE);
     } else if (secrets.any() && !hasPassphrase) {
       options.warn(
-          "this backup lacks the key for the stored secrets. Keep a copy of it (secret.key in the data directory, unless you have configured one), or use --passphrase-file. Otherwise you must enter them again after a restore");
+          "this backup lacks the key for the stored secrets. Keep a copy of the key (secret.key in the"
+              + " data directory, unless you have configured one), or use --passphrase-file. Otherwise you"
+              + " must enter the secrets again after a restore");
     }
   }
 
@@ -74,7 +76,7 @@ public final class BackupCommand implements Callable<Integer> {
       api.downloadTo("GET", "/health/ready", null, OutputStream.nullOutputStream());
     } catch (ApiFailure e) {
       options.warn(
-          "this node does not say that it is ready, so its data may be older than that of its cluster");
+          "this node does not report that it is ready, so its data may be behind the rest of the cluster");
     }
   }
 }

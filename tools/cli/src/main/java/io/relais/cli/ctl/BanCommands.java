@@ -43,7 +43,7 @@ final class BanCommands implements Callable<Integer> {
               required = true,
               paramLabel = "KIND",
               description =
-                  "What to ban: client, user, address (one, or a range like 10.0.0.0/8),"
+                  "What to ban: client, user, address (a single address or a range like 10.0.0.0/8),"
                       + " client-pattern or user-pattern (with * and ?).")
           String kind,
       @Option(

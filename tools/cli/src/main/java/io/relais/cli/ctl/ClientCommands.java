@@ -54,7 +54,7 @@ final class ClientCommands {
     @Option(
         names = "--sort",
         paramLabel = "messages|bytes",
-        description = "List the connected clients that publish the most per second first.")
+        description = "Sort connected clients by publish rate, highest first.")
     @Nullable String sort;
 
     @Mixin Limit limit = new Limit();
@@ -126,7 +126,7 @@ final class ClientCommands {
     @Command(
         name = "unsubscribe",
         mixinStandardHelpOptions = true,
-        description = "Ends a subscription of a client. The client is not notified.")
+        description = "Removes a client's subscription. The client is not notified.")
     int unsubscribe(
         @Mixin ApiOptions asked,
         @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId,

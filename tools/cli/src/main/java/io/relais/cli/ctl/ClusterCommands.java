@@ -43,7 +43,7 @@ final class ClusterCommands implements Callable<Integer> {
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
-      description = "Lists the nodes of the cluster: who leads, who is gone, who is behind.")
+      description = "Lists the cluster's nodes, showing the leader and any that are down or lagging.")
   int status(@Mixin ApiOptions asked) throws IOException {
     return NodeCommands.list(asked);
   }
@@ -56,14 +56,14 @@ final class ClusterCommands implements Callable<Integer> {
       @Mixin ApiOptions asked,
       @Option(
               names = "--non-voting",
-              description = "It serves clients, but does not count for the majority.")
+              description = "The node serves clients, but does not count toward the majority.")
           boolean nonVoting,
-      @Parameters(index = "0", paramLabel = "NODE", description = "Its node.id.") String node,
+      @Parameters(index = "0", paramLabel = "NODE", description = "Node ID (node.id).") String node,
       @Parameters(
               index = "1",
               arity = "0..1",
               paramLabel = "HOST:PORT",
-              description = "Where the other nodes reach it. Optional with cluster.discovery.")
+              description = "Address at which other nodes reach the new node. Optional with cluster.discovery.")
           @Nullable String address)
       throws IOException {
     return asked.run(
@@ -80,10 +80,10 @@ final class ClusterCommands implements Callable<Integer> {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Removes a node for good. If it is running, it drains and stops.")
+      description = "Removes a node permanently. If it is running, it drains and stops.")
   int remove(
       @Mixin ApiOptions asked,
-      @Parameters(paramLabel = "NODE", description = "Its node.id.") String node)
+      @Parameters(paramLabel = "NODE", description = "Node ID (node.id).") String node)
       throws IOException {
     return asked.run(
         api -> {
@@ -96,11 +96,11 @@ final class ClusterCommands implements Callable<Integer> {
   @Command(
       name = "drain",
       mixinStandardHelpOptions = true,
-      description = "Sends the clients of a node to the other nodes, and refuses new ones.")
+      description = "Moves a node's clients to the other nodes, and refuses new clients.")
   int drain(
       @Mixin ApiOptions asked,
       @Option(names = "--undo", description = "Let the node accept clients again.") boolean undo,
-      @Parameters(paramLabel = "NODE", description = "Its node.id.") String node)
+      @Parameters(paramLabel = "NODE", description = "Node ID (node.id).") String node)
       throws IOException {
     return asked.run(
         api -> {
@@ -115,26 +115,26 @@ final class ClusterCommands implements Callable<Integer> {
   @Command(
       name = "rebalance",
       mixinStandardHelpOptions = true,
-      description = "Begins to move clients to the nodes that have fewer.")
+      description = "Starts moving clients to nodes with fewer clients.")
   int rebalance(
       @Mixin ApiOptions asked,
       @Option(
               names = "--per-second",
               paramLabel = "N",
               defaultValue = "100",
-              description = "How many clients to move. Default: 100.")
+              description = "How many clients to move per second. Default: 100.")
           int perSecond,
       @Option(
               names = "--wait",
               description =
-                  "Wait until it has ended. The exit code is 1 unless the nodes are even.")
+                  "Wait for rebalancing to finish. The exit code is 1 unless the nodes are balanced.")
           boolean waits,
       @Option(
               names = "--status",
               description =
-                  "Only show how far it is. The exit code is 1 if clients did not return.")
+                  "Only show progress. The exit code is 1 if clients did not reconnect.")
           boolean status,
-      @Option(names = "--stop", description = "Stop it.") boolean stop)
+      @Option(names = "--stop", description = "Stop rebalancing.") boolean stop)
       throws IOException {
     if (status && stop) {
       throw asked.wrong("give --status or --stop, not both");
@@ -172,15 +172,15 @@ final class ClusterCommands implements Callable<Integer> {
 
   private static String describe(Rebalance last) {
     if (last.running()) {
-      return "Clients are being moved, %d so far. --status shows how far it is, and --status --wait shows the result."
+      return "Clients are being moved, %d so far. --status shows progress, and --status --wait shows the result."
           .formatted(last.sent());
     }
     if (last.lost() != null) {
       return "The rebalancing has stopped: %s.".formatted(last.problem());
     }
     return last.problem() == null
-        ? "The nodes were even after %d clients were moved.".formatted(last.sent())
-        : "No rebalancing runs: %s. %d clients were moved.".formatted(last.problem(), last.sent());
+        ? "The nodes were balanced after %d clients were moved.".formatted(last.sent())
+        : "Rebalancing is not running: %s. %d clients were moved.".formatted(last.problem(), last.sent());
   }
 
   @Command(
@@ -206,7 +206,7 @@ final class ClusterCommands implements Callable<Integer> {
   @Command(
       name = "finalize",
       mixinStandardHelpOptions = true,
-      description = "Finishes an upgrade, and switches on its new features. There is no way back.")
+      description = "Finishes an upgrade and enables its new features. You cannot undo this.")
   int finalizeUpgrade(@Mixin ApiOptions asked) throws IOException {
     return asked.run(
         api -> {

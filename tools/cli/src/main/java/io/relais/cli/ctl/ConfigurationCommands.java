@@ -39,7 +39,7 @@ final class ConfigurationCommands implements Callable<Integer> {
 
   /// Only says what would happen.
   static final class DryRun {
-    @Option(names = "--dry-run", description = "Only show mistakes, or what would change.")
+    @Option(names = "--dry-run", description = "Only show errors, or what would change.")
     boolean only;
 
     Map<String, @Nullable Object> query() {
@@ -58,15 +58,15 @@ final class ConfigurationCommands implements Callable<Integer> {
   @Command(
       name = "show",
       mixinStandardHelpOptions = true,
-      description = "Lists every key with its value, and where the value comes from.")
+      description = "Lists every setting with its value, and where the value comes from.")
   int show(
       @Mixin ApiOptions asked,
-      @Option(names = "--changed", description = "Only keys that differ from the default.")
+      @Option(names = "--changed", description = "Only settings that differ from the default.")
           boolean changed,
       @Parameters(
               arity = "0..1",
               paramLabel = "PREFIX",
-              description = "Only keys that begin with this text.")
+              description = "Only settings whose names begin with this prefix.")
           @Nullable String prefix)
       throws IOException {
     return asked.run(
@@ -86,8 +86,8 @@ final class ConfigurationCommands implements Callable<Integer> {
       name = "set",
       mixinStandardHelpOptions = true,
       description = {
-        "Changes one or more keys and stores the change. If one value is wrong, nothing changes.",
-        "You cannot change keys that the configuration file sets."
+        "Changes one or more settings and stores the change. If any value is invalid, nothing changes.",
+        "You cannot change settings that are defined in the configuration file."
       })
   int set(
       @Mixin ApiOptions asked,
@@ -127,7 +127,7 @@ final class ConfigurationCommands implements Callable<Integer> {
   @Command(
       name = "unset",
       mixinStandardHelpOptions = true,
-      description = "Resets keys to their defaults.")
+      description = "Resets settings to their defaults.")
   int unset(
       @Mixin ApiOptions asked,
       @Mixin DryRun dryRun,
@@ -194,7 +194,7 @@ final class ConfigurationCommands implements Callable<Integer> {
   @Command(
       name = "diff",
       mixinStandardHelpOptions = true,
-      description = "Shows what would change if the node read its file again.")
+      description = "Shows what would change if the node reloaded its configuration file.")
   int diff(@Mixin ApiOptions asked, @Mixin AllowOrphans orphans) throws IOException {
     return asked.run(
         api ->
@@ -214,7 +214,7 @@ final class ConfigurationCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = {
         "Reads the configuration file again and applies the changes, like SIGHUP.",
-        "If the file contains a mistake, nothing changes."
+        "If the file contains an error, nothing changes."
       })
   int reload(@Mixin ApiOptions asked, @Mixin AllowOrphans orphans) throws IOException {
     return asked.run(
@@ -236,7 +236,7 @@ final class ConfigurationCommands implements Callable<Integer> {
       description = "Lists past changes with their authors, or shows one change.")
   int history(
       @Mixin ApiOptions asked,
-      @Parameters(arity = "0..1", paramLabel = "REVISION", description = "Number of the revision.")
+      @Parameters(arity = "0..1", paramLabel = "REVISION", description = "Revision number.")
           @Nullable Long revision)
       throws IOException {
     return asked.run(
@@ -279,7 +279,7 @@ final class ConfigurationCommands implements Callable<Integer> {
       @Mixin ApiOptions asked,
       @Mixin DryRun dryRun,
       @Mixin AllowOrphans orphans,
-      @Parameters(paramLabel = "REVISION", description = "Number of the revision.") long revision)
+      @Parameters(paramLabel = "REVISION", description = "Revision number.") long revision)
       throws IOException {
     return asked.run(
         api ->

@@ -13,7 +13,7 @@ final class CreatedKeys {
   @Option(
       names = "--revoke-keys",
       description =
-          "Also remove the API keys that it has created, and those that they have created.")
+          "Also remove all API keys that this account or key created, directly or through other keys.")
   boolean revokes;
 
   /// @param creator like `key:ID`
@@ -26,8 +26,9 @@ final class CreatedKeys {
     if (!created.isEmpty()) {
       asked.warn(
           (revokes
-                  ? "the keys that it has created are removed too: %s"
-                  : "the keys that it has created still work: %s. To revoke one with its own keys, run `relais ctl keys remove --revoke-keys ID`")
+                  ? "the API keys it created were also removed: %s"
+                  : "the API keys it created still work: %s. To revoke a key and any keys created with it,"
+                      + " run `relais ctl keys remove --revoke-keys ID`")
               .formatted(String.join(", ", created)));
     }
   }
@@ -42,7 +43,7 @@ final class CreatedKeys {
           .map(key -> key.get("name").asString() + " (" + key.get("id").asString() + ")")
           .toList();
     } catch (ApiFailure e) { // a key may lack keys:read
-      asked.warn("cannot list the keys that it has created: " + e.getMessage());
+      asked.warn("cannot list the API keys it created: " + e.getMessage());
       return List.of();
     }
   }

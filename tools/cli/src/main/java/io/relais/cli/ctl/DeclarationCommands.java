@@ -33,7 +33,8 @@ final class DeclarationCommands {
       name = "apply",
       mixinStandardHelpOptions = true,
       description =
-          "Shows how the node or cluster differs from a folder of YAML files, and makes it match: all or nothing. Removes only what was declared before.")
+          "Shows how the node or cluster differs from a folder of YAML files, and applies all changes or"
+              + " none. Removes only previously declared entries.")
   static final class Apply implements Callable<Integer> {
     private static final int DIFFERS = 3;
 
@@ -41,7 +42,7 @@ final class DeclarationCommands {
 
     @Mixin AllowOrphans orphans = new AllowOrphans();
 
-    @Parameters(paramLabel = "PATH", description = "The folder, or one file with everything.")
+    @Parameters(paramLabel = "PATH", description = "A folder, or a single file with all declarations.")
     Path path = Path.of(".");
 
     @Option(names = "--dry-run", description = "Only show the difference.")
@@ -54,7 +55,7 @@ final class DeclarationCommands {
 
     @Option(
         names = {"-y", "--yes"},
-        description = "Do not ask. It asks only in a terminal.")
+        description = "Skip the confirmation prompt, which appears only in a terminal.")
     boolean yes;
 
     private boolean differs;
@@ -114,7 +115,7 @@ final class DeclarationCommands {
       difference.warnings().forEach(warning -> options.say("Warning: " + warning));
       if (difference.adopted() > 0) {
         options.say(
-            "Entries that exist already, and are managed by these files once they are applied: "
+            "Existing entries that these files manage once applied: "
                 + difference.adopted());
       }
       if (!difference.restart().isEmpty()) {
@@ -130,7 +131,8 @@ final class DeclarationCommands {
       name = "export",
       mixinStandardHelpOptions = true,
       description =
-          "Writes all that 'apply' can manage as YAML files. They have the hashes of passwords and keys, and whole URLs.")
+          "Exports everything 'apply' can manage as YAML files, including password hashes, API key"
+              + " hashes and full URLs.")
   static final class Export implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 
@@ -144,7 +146,7 @@ final class DeclarationCommands {
       if (Files.isDirectory(folder)) {
         try (var files = Files.newDirectoryStream(folder, "[!.]*.{yaml,yml}")) {
           if (files.iterator().hasNext()) {
-            throw new IOException(folder + " has YAML files already; name another folder");
+            throw new IOException(folder + " already contains YAML files; name another folder");
           }
         }
       }

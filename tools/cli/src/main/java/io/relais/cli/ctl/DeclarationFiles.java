@@ -87,7 +87,7 @@ final class DeclarationFiles {
       bytes = in.readNBytes(FILE_BYTES_MAX + 1);
     }
     if (bytes.length > FILE_BYTES_MAX) {
-      throw new IOException(file + " has more than 3 MiB; split it");
+      throw new IOException(file + " is larger than 3 MiB; split it");
     }
     try (var parser =
         (YAMLParser)
@@ -155,7 +155,7 @@ final class DeclarationFiles {
     }
     if (field.matches(".*(password|secret|token|key|value)")
         && parser.getString().matches("(.* )?\\$(\\{[A-Z_].*}|[A-Z]+_[A-Z_]+)")) {
-      throw wrong(field, "looks like a variable, which is not replaced; write { from-env: NAME }");
+      throw wrong(field, "looks like a variable, but variables are not expanded; write { from-env: NAME }");
     }
     return parser.currentToken() == JsonToken.VALUE_NULL
         ? all.nullNode()

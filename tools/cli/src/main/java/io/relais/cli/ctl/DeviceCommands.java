@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "devices",
     mixinStandardHelpOptions = true,
-    description = "Lists client IDs that are connected, have left or were refused.")
+    description = "Lists client IDs that are connected, have disconnected or were refused.")
 final class DeviceCommands implements Callable<Integer> {
   private static final String ONE = "/api/v1/devices/{}";
 
@@ -121,7 +121,7 @@ final class DeviceCommands implements Callable<Integer> {
   @Command(
       name = "forget",
       mixinStandardHelpOptions = true,
-      description = "Forgets the past of a device. Its connection and its session stay.")
+      description = "Clears a device's recorded activity. Its connection and session are kept.")
   int forget(
       @Mixin ApiOptions asked,
       @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)

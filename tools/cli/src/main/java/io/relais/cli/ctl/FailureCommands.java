@@ -23,12 +23,12 @@ final class FailureCommands {
   @Command(
       name = "failures",
       mixinStandardHelpOptions = true,
-      description = "Lists the last messages that it has given up.")
+      description = "Lists the most recent messages that failed permanently.")
   static final class Last implements Callable<Integer> {
     @Spec CommandSpec command = CommandSpec.create();
     @Mixin ApiOptions options = new ApiOptions();
 
-    @Parameters(paramLabel = "NAME", description = "Its name.")
+    @Parameters(paramLabel = "NAME", description = "Name of the bridge, sink, source or webhook.")
     String name = "";
 
     @Override
@@ -41,18 +41,18 @@ final class FailureCommands {
   @Command(
       name = "skip",
       mixinStandardHelpOptions = true,
-      description = "Drops the message that holds up the others, if it fails once more.")
+      description = "Drops the message that is blocking delivery, if it fails again.")
   static final class Skip implements Callable<Integer> {
     @Spec CommandSpec command = CommandSpec.create();
     @Mixin ApiOptions options = new ApiOptions();
 
-    @Parameters(paramLabel = "NAME", description = "Its name.")
+    @Parameters(paramLabel = "NAME", description = "Name of the bridge, sink or webhook.")
     String name = "";
 
     @Option(
         names = "--count",
         paramLabel = "N",
-        description = "How many such messages to drop. Default: 1.")
+        description = "Number of failing messages to drop. Default: 1.")
     int count = 1;
 
     @Override

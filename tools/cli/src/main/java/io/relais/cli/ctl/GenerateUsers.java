@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
     name = "generate",
     mixinStandardHelpOptions = true,
     description =
-        "Adds users with generated passwords, which are quick to check, and prints them as CSV."
-            + " Nobody can see the passwords again.")
+        "Adds users with generated passwords, which are fast to verify, and prints them as CSV. The"
+            + " passwords cannot be shown again.")
 final class GenerateUsers implements Callable<Integer> {
   private static final int COUNT_MAX = 10_000;
 
@@ -32,13 +32,13 @@ final class GenerateUsers implements Callable<Integer> {
   @Option(
       names = "--count",
       paramLabel = "N",
-      description = "Add N users, up to 10000. Their names are USER and a number, like USER0001.")
+      description = "Add N users, up to 10000. Each name is USER followed by a number, like USER0001.")
   @Nullable Integer count;
 
   @Option(
       names = "--group",
       paramLabel = "GROUP",
-      description = "Put the users into this group. Repeatable.")
+      description = "Add the users to this group. Repeatable.")
   @Nullable List<String> groups;
 
   @Option(names = "--replace", description = "Give existing users new passwords.")

@@ -66,10 +66,10 @@ final class HistoryCommands implements Callable<Integer> {
     @Option(
         names = "--from",
         paramLabel = "TIME",
-        description = "Like -10m, -30d or 2027-01-31T12:00:00Z. Default: -1h.")
+        description = "Start of the time range, like -10m, -30d or 2027-01-31T12:00:00Z. Default: -1h.")
     @Nullable String from;
 
-    @Option(names = "--to", paramLabel = "TIME", description = "Default: now.")
+    @Option(names = "--to", paramLabel = "TIME", description = "End of the time range. Default: now.")
     @Nullable String to;
 
     @Option(
@@ -83,13 +83,14 @@ final class HistoryCommands implements Callable<Integer> {
         names = "--step",
         paramLabel = "DURATION",
         description =
-            "Time for each point, like 10s, or 1mo and 1y by the calendar. Default: gives about 600 points.")
+            "Interval per point, like 10s, or 1mo and 1y for calendar months and years. Default: chosen"
+                + " to give about 600 points.")
     @Nullable String step;
 
     @Option(
         names = "--time-zone",
         paramLabel = "ZONE",
-        description = "Dates and steps begin at midnight there, like Europe/Paris. Default: UTC.")
+        description = "Time zone, like Europe/Paris. Dates and steps begin at midnight in this zone. Default: UTC.")
     @Nullable String timeZone;
 
     @Option(
@@ -218,7 +219,7 @@ final class HistoryCommands implements Callable<Integer> {
             asked.warn("some changes are omitted; choose a shorter --step to see them");
           }
           if (curves.get("truncated").booleanValue()) {
-            asked.warn("there are more values; choose fewer series or a shorter time");
+            asked.warn("there are more values; choose fewer series or a shorter time range");
           }
           for (JsonNode gap : curves.get("gaps")) {
             asked.warn(
@@ -241,9 +242,9 @@ final class HistoryCommands implements Callable<Integer> {
           @Nullable Path output,
       @Option(
               names = "--raw",
-              description = "In CSV, put no ' before a text that begins like a formula.")
+              description = "In CSV, do not add ' before strings that begin like a formula.")
           boolean raw,
-      @Option(names = "--parquet", description = "Write Parquet, whatever the name of the output.")
+      @Option(names = "--parquet", description = "Write Parquet, regardless of the output file name.")
           boolean parquet,
       @Parameters(paramLabel = "SQL", description = "For example 'select count(*) from plant'.")
           String sql)
@@ -276,14 +277,14 @@ final class HistoryCommands implements Callable<Integer> {
       @Option(
               names = {"-o", "--output"},
               paramLabel = "FILE",
-              description = "Its name ends in .csv or .parquet. Or -, for standard output.",
+              description = "Output file ending in .csv or .parquet, or - for standard output.",
               required = true)
           Path output,
       @Option(
               names = "--raw",
-              description = "In CSV, put no ' before a text that begins like a formula.")
+              description = "In CSV, do not add ' before strings that begin like a formula.")
           boolean raw,
-      @Option(names = "--parquet", description = "Write Parquet, whatever the name of the output.")
+      @Option(names = "--parquet", description = "Write Parquet, regardless of the output file name.")
           boolean parquet,
       @Option(
               names = "--local-time",
@@ -337,40 +338,42 @@ final class HistoryCommands implements Callable<Integer> {
       name = "import",
       mixinStandardHelpOptions = true,
       description =
-          "Shows how it reads a file of CSV, Parquet, JSON or line protocol, and adds it to the history of a rule.")
+          "Imports a CSV, Parquet, JSON or line protocol file into a rule's history, and shows how it is"
+              + " parsed.")
   int importFile(
       @Mixin ApiOptions asked,
       @Option(
               names = "--tag",
               paramLabel = "NAME[:VALUE]",
               description =
-                  "A further column that is a tag, NAME=COLUMN for one with another name, or NAME:VALUE for all rows. Repeatable.")
+                  "An additional column to use as a tag. Use NAME=COLUMN to rename it, or NAME:VALUE to"
+                      + " tag all rows. Repeatable.")
           @Nullable List<String> named,
       @Option(
               names = "--time-column",
               paramLabel = "NAME",
               description =
-                  "One, or two like Date+Hour. Default: time, timestamp or a similar name.")
+                  "Timestamp column, or two columns like Date+Hour. Default: time, timestamp or a similar name.")
           @Nullable String column,
       @Option(
               names = "--time-zone",
               paramLabel = "ZONE",
-              description = "Of times without an offset. Default: that of the rule, or UTC.")
+              description = "Time zone for timestamps without an offset. Default: the rule's time zone, or UTC.")
           @Nullable String zone,
       @Option(
               names = "--time-format",
               paramLabel = "PATTERN",
-              description = "Like 'dd/MM/yyyy HH:mm'. Default: the usual spellings.")
+              description = "Timestamp format, like 'dd/MM/yyyy HH:mm'. Default: detect common formats.")
           @Nullable String format,
       @Option(
               names = "--text",
               paramLabel = "COLUMN",
-              description = "Its values stay as they are written. Repeatable.")
+              description = "Keep this column's values as strings, exactly as written. Repeatable.")
           @Nullable List<String> texts,
       @Option(
               names = "--decimal",
               paramLabel = "point|comma",
-              description = "The decimal mark. Default: the file tells.")
+              description = "Decimal separator. Default: detected from the file.")
           @Nullable String decimal,
       @Option(names = "--raw", description = "The file was exported with --raw.") boolean raw,
       @Option(
@@ -379,7 +382,7 @@ final class HistoryCommands implements Callable<Integer> {
           boolean replace,
       @Option(names = "--dry-run", description = "Only show how the file is read.") boolean dryRun,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
-      @Parameters(paramLabel = "FILE", description = "Up to 256 MiB.") Path file)
+      @Parameters(paramLabel = "FILE", description = "File to import, up to 256 MiB.") Path file)
       throws IOException {
     if (!Files.isRegularFile(file) || Files.size(file) > 256 << 20) {
       throw asked.wrong("'" + file + "' is not a file of up to 256 MiB");
@@ -436,7 +439,7 @@ final class HistoryCommands implements Callable<Integer> {
     @Option(
         names = "--to",
         paramLabel = "TIME",
-        description = "Required with --from: the first time that stays, like 'now'.")
+        description = "Required with --from: end of the range (exclusive), like 'now'.")
     @Nullable String to;
 
     @Option(
@@ -448,7 +451,7 @@ final class HistoryCommands implements Callable<Integer> {
     @Option(
         names = "--time-zone",
         paramLabel = "ZONE",
-        description = "With --from: dates begin at midnight there. Default: UTC.")
+        description = "With --from: dates begin at midnight in this time zone. Default: UTC.")
     @Nullable String timeZone;
 
     @Option(names = "--dry-run", description = "With --from: only show how much would be deleted.")
@@ -529,7 +532,7 @@ final class HistoryCommands implements Callable<Integer> {
       name = "pending",
       mixinStandardHelpOptions = true,
       description =
-          "Lists the data that a shorter retention or a jump of the clock is about to delete.")
+          "Lists data that is about to be deleted because of a shorter retention or a clock jump.")
   int pending(@Mixin ApiOptions asked) throws IOException {
     return asked.list(
         RetentionWarnings.PATH,
@@ -547,10 +550,10 @@ final class HistoryCommands implements Callable<Integer> {
   @Command(
       name = "expire",
       mixinStandardHelpOptions = true,
-      description = "Lets pending deletions happen now. You cannot undo this.")
+      description = "Runs pending deletions now. You cannot undo this.")
   int expire(
       @Mixin ApiOptions asked,
-      @Option(names = "--all", description = "Apply the shorter retentions of all measurements.")
+      @Option(names = "--all", description = "Apply the shorter retention periods of all measurements.")
           boolean all,
       @Option(
               names = "--trust-clock",
@@ -571,7 +574,7 @@ final class HistoryCommands implements Callable<Integer> {
     return asked.run(
         api -> {
           api.call("POST", ApiClient.path(PATH + "expire", query), null);
-          asked.say("The history now deletes the expired data in the background");
+          asked.say("Expired history data is now being deleted in the background");
         });
   }
 

@@ -33,7 +33,7 @@ final class InsightCommands {
     @Option(
         names = "--by",
         paramLabel = "WHAT",
-        description = "Sort by latency (default) or by growth of the queue.")
+        description = "Sort by latency (default) or by queue growth.")
     @Nullable String by;
 
     @Override
@@ -69,7 +69,7 @@ final class InsightCommands {
   @Command(
       name = "topic-metrics",
       mixinStandardHelpOptions = true,
-      description = "Lists, starts and stops counting messages by topic.")
+      description = "Lists, adds and removes per-topic message counters.")
   static final class Counts implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 
@@ -108,7 +108,7 @@ final class InsightCommands {
     @Command(
         name = "remove",
         mixinStandardHelpOptions = true,
-        description = "Stops counting a filter.")
+        description = "Stops counting messages for a topic filter.")
     int remove(
         @Mixin ApiOptions asked,
         @Parameters(paramLabel = "FILTER", description = "Topic filter, as you added it.")

@@ -16,7 +16,8 @@ public final class PassphraseOption {
       names = "--passphrase-file",
       paramLabel = "FILE",
       description =
-          "File with the passphrase that encrypts the key for secrets in the backup, or set RELAIS_PASSPHRASE.")
+          "File with the passphrase that protects the encryption key for secrets in the backup, or set"
+              + " RELAIS_PASSPHRASE.")
   @Nullable Path file;
 
   /// @return null if there is none

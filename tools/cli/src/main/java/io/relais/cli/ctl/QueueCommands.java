@@ -46,7 +46,7 @@ final class QueueCommands {
         @Option(
                 names = "--filter",
                 paramLabel = "FILTER",
-                description = "Filter of the queue, if several have this name.")
+                description = "Topic filter of the queue, if several queues have this name.")
             @Nullable String filter)
         throws IOException {
       Map<String, @Nullable Object> query = new HashMap<>();

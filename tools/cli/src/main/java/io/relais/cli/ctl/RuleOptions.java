@@ -26,20 +26,20 @@ final class RuleOptions {
   @Option(
       names = "--to",
       paramLabel = "SINK",
-      description = "Where the points go. Default: history, or with --republish nowhere.",
+      description = "Sinks to write points to. Default: history, or none with --republish.",
       split = ",")
   @Nullable List<String> to;
 
   @Option(
       names = "--retention",
       paramLabel = "DURATION",
-      description = "When the history deletes points, like 365d, or never.")
+      description = "How long the history keeps points, like 365d. Use 'never' to disable expiry.")
   @Nullable String retention;
 
   @Option(
       names = "--field",
       paramLabel = "FROM[=NAME]",
-      description = "Keep this field, and rename it. Repeatable. Default: all fields.")
+      description = "Keep this field, and optionally rename it. Repeatable. Default: all fields.")
   List<String> fields = new ArrayList<>();
 
   @Option(
@@ -51,19 +51,19 @@ final class RuleOptions {
   @Option(
       names = "--time-unit",
       paramLabel = "UNIT",
-      description = "s, ms, us or ns. Default: guessed.")
+      description = "s, ms, us or ns. Default: detected automatically.")
   @Nullable String timeUnit;
 
   @Option(
       names = "--time-zone",
       paramLabel = "ZONE",
-      description = "Of times without an offset, like Europe/Paris.")
+      description = "Time zone for timestamps without an offset, like Europe/Paris.")
   @Nullable String timeZone;
 
   @Option(
       names = "--summary-retention",
       paramLabel = "DURATION",
-      description = "When the history deletes summaries, like 3650d, or never.")
+      description = "How long the history keeps summaries, like 3650d. Use 'never' to disable expiry.")
   @Nullable String summaryRetention;
 
   @Option(
@@ -75,7 +75,7 @@ final class RuleOptions {
   @Option(
       names = "--format",
       paramLabel = "FORMAT",
-      description = "Like cbor, msgpack, senml, pairs or text. Default: auto.")
+      description = "Payload format, like cbor, msgpack, senml, pairs or text. Default: auto.")
   @Nullable String format;
 
   @Option(
@@ -84,28 +84,28 @@ final class RuleOptions {
       description = "Read Protobuf with this .proto file.")
   @Nullable Path proto;
 
-  @Option(names = "--proto-message", paramLabel = "NAME", description = "The message in that file.")
+  @Option(names = "--proto-message", paramLabel = "NAME", description = "Message type in the .proto file.")
   @Nullable String protoMessage;
 
   @Option(
       names = "--schema",
       paramLabel = "FILE",
-      description = "Payloads must fit this JSON Schema.")
+      description = "Payloads must match this JSON Schema.")
   @Nullable Path schema;
 
   @Option(
       names = "--condition",
       paramLabel = "EXPRESSION",
-      description = "Take only messages for which this is true, like 'temp > 30'.")
+      description = "Process only messages that meet this condition, like 'temp > 30'.")
   @Nullable String condition;
 
   @Option(
       names = "--republish",
       paramLabel = "TOPIC",
-      description = "Publish the result there, like 'home/{device}'.")
+      description = "Publish the result to this topic, like 'home/{device}'.")
   @Nullable String topic;
 
-  @Option(names = "--split", description = "Republish each value on a topic of its own.")
+  @Option(names = "--split", description = "Republish each value on its own topic.")
   @Nullable Boolean split;
 
   @Option(
@@ -126,7 +126,7 @@ final class RuleOptions {
   @Option(
       names = "--throttle",
       paramLabel = "DURATION",
-      description = "Republish at most once in this time on each topic.")
+      description = "Republish at most once per interval on each topic.")
   @Nullable String throttle;
 
   @Option(

@@ -17,8 +17,8 @@ public final class RunningNode {
       names = "--url",
       paramLabel = "URL",
       description =
-          "Also ask the node with this API about its configuration, and how long its users need to log in after a restart."
-              + " Uses RELAIS_KEY or RELAIS_PASSWORD, or you enter the password.")
+          "Also query the node at this API address for its configuration, and how long its users need to"
+              + " log in after a restart. Uses RELAIS_KEY or RELAIS_PASSWORD, or prompts for the password.")
   @Nullable String url;
 
   @Option(
@@ -30,7 +30,7 @@ public final class RunningNode {
   @Option(
       names = "--cafile",
       paramLabel = "FILE",
-      description = "With --url: trust the authorities in this PEM file, for https.")
+      description = "With --url: trust the CA certificates in this PEM file, for HTTPS.")
   @Nullable Path cafile;
 
   public boolean isGiven() {

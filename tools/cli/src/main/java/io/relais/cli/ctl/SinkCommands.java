@@ -44,8 +44,8 @@ final class SinkCommands implements Callable<Integer> {
       name = "set",
       mixinStandardHelpOptions = true,
       description = {
-        "Creates a sink, or replaces all of it.",
-        "For headers, give the whole sink as JSON to 'relais ctl config set telemetry.sinks.NAME=...'."
+        "Creates a sink, or replaces it entirely.",
+        "To set headers, pass the whole sink as JSON to 'relais ctl config set telemetry.sinks.NAME=...'."
       })
   int set(
       @Mixin ApiOptions asked,
@@ -78,7 +78,7 @@ final class SinkCommands implements Callable<Integer> {
   @Command(
       name = "test",
       mixinStandardHelpOptions = true,
-      description = "Checks the address and credentials of a sink. Writes no point.")
+      description = "Checks the address and credentials of a sink, without writing any points.")
   int test(
       @Mixin ApiOptions asked,
       @Parameters(paramLabel = "NAME", description = "Name of the sink.") String name)

@@ -22,7 +22,7 @@ final class SubjectOptions {
       names = "--listener",
       paramLabel = "NAME",
       description =
-          "Name of the listener. Default: that of the connected client, or the first one.")
+          "Name of the listener. Default: the connected client's listener, or the first listener.")
   @Nullable String listener;
 
   void addTo(Map<String, @Nullable Object> body) {

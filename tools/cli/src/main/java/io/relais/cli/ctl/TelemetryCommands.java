@@ -96,7 +96,7 @@ final class TelemetryCommands implements Callable<Integer> {
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Creates a rule, or replaces all of it.")
+      description = "Creates a rule, or replaces it entirely.")
   int set(
       @Mixin ApiOptions asked,
       @Mixin RuleOptions definition,
@@ -115,7 +115,7 @@ final class TelemetryCommands implements Callable<Integer> {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = "Removes a rule. Its history stays until it expires.")
+      description = "Removes a rule. Its history is kept until it expires.")
   int remove(
       @Mixin ApiOptions asked,
       @Parameters(paramLabel = "NAME", description = "Name of the rule.") String name)
@@ -187,7 +187,7 @@ final class TelemetryCommands implements Callable<Integer> {
       name = "propose",
       mixinStandardHelpOptions = true,
       description =
-          "Prints a rule that stores some messages, as JSON for 'set --file'. Changes nothing.")
+          "Proposes a rule for storing the given messages, as JSON for 'set --file'. Changes nothing.")
   int propose(
       @Mixin ApiOptions asked,
       @Option(
@@ -206,9 +206,9 @@ final class TelemetryCommands implements Callable<Integer> {
       @Option(
               names = "--yes",
               paramLabel = "QUESTION",
-              description = "Answers a question of the proposal. Repeatable.")
+              description = "Answer yes to a question in the proposal. Repeatable.")
           @Nullable List<String> yes,
-      @Option(names = "--no", paramLabel = "QUESTION", description = "The same with no.")
+      @Option(names = "--no", paramLabel = "QUESTION", description = "Answer no to a question in the proposal.")
           @Nullable List<String> no)
       throws IOException {
     if (topics.size() != 1 && topics.size() != payloads.size()) {

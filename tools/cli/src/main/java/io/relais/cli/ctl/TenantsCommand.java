@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "tenants",
     mixinStandardHelpOptions = true,
-    description = "Lists the tenants, with what they use.")
+    description = "Lists tenants and their resource usage.")
 final class TenantsCommand implements Callable<Integer> {
   private static final String[] MEMBER_COLUMNS = {"tenant", "kind", "name"};
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
     name = "webhooks",
     subcommands = {FailureCommands.Last.class, FailureCommands.Skip.class},
     mixinStandardHelpOptions = true,
-    description = "Lists webhooks and whether they work.")
+    description = "Lists webhooks and their status.")
 final class WebhookCommands implements Callable<Integer> {
   @Mixin ApiOptions options = new ApiOptions();
 

@@ -29,7 +29,7 @@ final class ChangeOptions {
         && !group.yes
         && !dryRun
         && !name.equals(console.readLine("%s%nType '%s' to continue: ", consequence, name))) {
-      throw new IOException("That is not the name, so nothing was changed");
+      throw new IOException("The name does not match, so nothing was changed");
     }
   }
 

@@ -11,7 +11,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description =
-        "Tries a cluster on this machine, or recovers one. For running clusters, use 'relais ctl cluster'.")
+        "Starts a trial cluster on this machine, or recovers a cluster. For running clusters, use"
+            + " 'relais ctl cluster'.")
 public final class ClusterCommand implements Runnable {
   @Spec CommandSpec spec = CommandSpec.create();
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,
-    description = "Checks whether this machine is fit for a node, and says how to fix what is not.")
+    description = "Checks whether this machine is ready to run a node, and suggests fixes.")
 public final class DoctorCommand implements Callable<Integer> {
   private static final List<Integer> USUAL_PORTS = List.of(1883, 8083, 18083);
 

@@ -14,12 +14,12 @@ final class GroupOption {
   @Option(
       names = {"-g", "--group"},
       paramLabel = "GROUP",
-      description = "Name of the group. If there is only one, just create and destroy need it.")
+      description = "Name of the group. Optional if there is only one group, except for create and destroy.")
   @Nullable String name;
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Ask nothing.")
+      description = "Do not prompt.")
   boolean yes;
 
   GroupFiles files() throws IOException {

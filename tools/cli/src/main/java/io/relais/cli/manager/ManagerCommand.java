@@ -108,11 +108,11 @@ public final class ManagerCommand implements Callable<Integer> {
   @Command(
       mixinStandardHelpOptions = true,
       sortOptions = false,
-      description = "Describes a new group in a file.")
+      description = "Creates the file that describes a new group.")
   void create(
       @Mixin ChangeOptions options,
       @Mixin NewGroup wanted,
-      @Option(names = "--install", description = "Also install it.") boolean install)
+      @Option(names = "--install", description = "Also install the group.") boolean install)
       throws IOException {
     String name = options.group.name;
     if (name == null) {
@@ -148,14 +148,15 @@ public final class ManagerCommand implements Callable<Integer> {
       aliases = "apply",
       mixinStandardHelpOptions = true,
       description =
-          "Brings the hosts to what the group's file says. Run it again to continue, to repair, or after an edit.")
+          "Makes the hosts match the group's file. Run it again to resume, repair, or apply an edit.")
   void install(
       @Mixin ChangeOptions options,
       @Option(
               names = "--package",
               paramLabel = "FILE",
               description =
-                  "An archive or image from 'relais package'. Default: the group's, or else this program.")
+                  "An archive or image from 'relais package'. Default: the group's package, otherwise"
+                      + " this program.")
           @Nullable Path file)
       throws IOException {
     change(
@@ -172,7 +173,7 @@ public final class ManagerCommand implements Callable<Integer> {
 
   @Command(
       mixinStandardHelpOptions = true,
-      description = "Installs another version, one node at a time. Goes back if it fails.")
+      description = "Installs another version, one node at a time. Rolls back on failure.")
   void upgrade(
       @Mixin ChangeOptions options,
       @Option(names = "--package", paramLabel = "FILE", description = PACKAGE_IS)
@@ -209,9 +210,9 @@ public final class ManagerCommand implements Callable<Integer> {
       description = "Takes an instance out of the cluster, and deletes it.")
   void remove(
       @Mixin ChangeOptions options,
-      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the last one.")
+      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the last instance.")
           @Nullable String instance,
-      @Option(names = "--force", description = "Also if its host cannot be reached.") boolean force)
+      @Option(names = "--force", description = "Remove the instance even if its host is unreachable.") boolean force)
       throws IOException {
     List<Instance> all = options.group.files().read().instances();
     String name = instance == null ? all.getLast().name() : instance;
@@ -225,7 +226,7 @@ public final class ManagerCommand implements Callable<Integer> {
             + name
             + where
             + ". The other instances keep all data."
-            + (all.size() == 3 ? "\nTwo are left, and neither works without the other." : ""),
+            + (all.size() == 3 ? "\nTwo instances will remain, and neither works without the other." : ""),
         name);
     change(
         options,
@@ -253,7 +254,7 @@ public final class ManagerCommand implements Callable<Integer> {
         });
   }
 
-  @Command(mixinStandardHelpOptions = true, description = "Stops instances. Their data stays.")
+  @Command(mixinStandardHelpOptions = true, description = "Stops instances and keeps their data.")
   void stop(
       @Mixin ChangeOptions options,
       @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
@@ -283,13 +284,13 @@ public final class ManagerCommand implements Callable<Integer> {
 
   @Command(
       mixinStandardHelpOptions = true,
-      description = "Gives all nodes new certificates for the cluster, without a restart.")
+      description = "Renews the cluster certificates of all nodes, without a restart.")
   void renew(
       @Mixin ChangeOptions options,
       @Option(
               names = "--new-authority",
               description =
-                  "Also replace the authority, so that all earlier certificates become useless.")
+                  "Also replace the CA, which invalidates all earlier certificates.")
           boolean newAuthority)
       throws IOException {
     change(
@@ -307,7 +308,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Mixin ChangeOptions options,
       @Option(names = "--keep-data", description = "Only uninstall. Keep the data and the group.")
           boolean keepData,
-      @Option(names = "--force", description = "Leave out hosts that cannot be reached.")
+      @Option(names = "--force", description = "Skip unreachable hosts.")
           boolean force)
       throws IOException {
     if (options.group.name == null) {
@@ -382,7 +383,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(
               arity = "0..1",
               paramLabel = "INSTANCE",
-              description = "Default: the first that answers.")
+              description = "Default: the first instance that responds.")
           @Nullable List<String> names)
       throws IOException, InterruptedException {
     try (ManagedGroup group = openForReading(option.files(), option)) {
@@ -392,7 +393,7 @@ public final class ManagerCommand implements Callable<Integer> {
           group.group().image() == null
               ? "For 'relais ctl': export RELAIS_URL="
                   + url
-                  + "\nThe first password of admin is in "
+                  + "\nThe initial admin password is in "
                   + option.files().firstPassword()
               : EMQX_SIGN_IN);
       if (!Browser.opens(url)) {
@@ -424,7 +425,7 @@ public final class ManagerCommand implements Callable<Integer> {
       description = "Opens a shell on the host of an instance.")
   int ssh(
       @Mixin GroupOption option,
-      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the first.")
+      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the first instance.")
           @Nullable List<String> names)
       throws IOException {
     try (ManagedGroup group = openForReading(option.files(), option)) {
@@ -460,11 +461,11 @@ public final class ManagerCommand implements Callable<Integer> {
       @Mixin GroupOption option,
       @Option(names = "--on", split = ",", paramLabel = "INSTANCE", description = ALL_IS)
           @Nullable List<String> names,
-      @Option(names = "--sudo", description = "As root, on remote hosts.") boolean sudo,
+      @Option(names = "--sudo", description = "Run as root on remote hosts.") boolean sudo,
       @Parameters(
               arity = "1..*",
               paramLabel = "COMMAND",
-              description = "A program with its arguments, or one line for the shell.")
+              description = "A program with its arguments, or a shell command line.")
           List<String> words)
       throws IOException {
     try (ManagedGroup group = openForReading(option.files(), option)) {
@@ -524,7 +525,7 @@ public final class ManagerCommand implements Callable<Integer> {
       String done =
           terminal.steps() == 0
               ? ""
-              : "\nThe steps above with 'done' are finished. The log is " + files.log();
+              : "\nThe steps marked 'done' above are finished. The log is " + files.log();
       throw new IOException(e.getMessage() + done + advice(), e);
     } finally {
       resume = null;

@@ -52,13 +52,13 @@ final class NewGroup {
       names = "--software",
       paramLabel = "package|docker",
       description =
-          "Run Relais as a service of systemd, or in a container. Default: docker in a cloud, otherwise package.")
+          "Run Relais as a systemd service, or in a container. Default: docker in a cloud, otherwise package.")
   Group.@Nullable Software software;
 
   @Option(
       names = "--docker-version",
       paramLabel = "VERSION",
-      description = "Of the package docker.io. Default, and if apt does not offer it: the newest.")
+      description = "Version of the docker.io package. The newest is used by default, or if apt does not offer this version.")
   @Nullable String dockerVersion;
 
   @Option(
@@ -76,7 +76,7 @@ final class NewGroup {
   @Option(
       names = "--listen",
       paramLabel = "ADDRESS",
-      description = "For MQTT and WebSocket. Default: 127.0.0.1 on this machine, 0.0.0.0 on hosts.")
+      description = "Listen address for MQTT and WebSocket. Default: 127.0.0.1 on this machine, 0.0.0.0 on remote hosts.")
   @Nullable String listen;
 
   @Option(
@@ -88,7 +88,7 @@ final class NewGroup {
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "Take the whole group from this file.")
+      description = "Read the whole group definition from this file.")
   @Nullable Path file;
 
   void create(ManagedGroup managed) throws IOException {

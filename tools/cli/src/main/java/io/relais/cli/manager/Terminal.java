@@ -123,7 +123,7 @@ final class Terminal implements Dialog {
 
   @Override
   public @Nullable String adminPassword() {
-    return secret("RELAIS_PASSWORD", "Password of admin: ");
+    return secret("RELAIS_PASSWORD", "Password for admin: ");
   }
 
   private @Nullable String secret(String variable, String question) {

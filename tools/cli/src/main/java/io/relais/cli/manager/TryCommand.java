@@ -243,7 +243,7 @@ public final class TryCommand implements Callable<Integer> {
   private void restart(ManagedGroup group, List<String> gone)
       throws IOException, InterruptedException {
     gone.forEach(
-        name -> print("%s is gone. It starts again in %d seconds.".formatted(name, AWAY_SECONDS)));
+        name -> print("%s is down. It restarts in %d seconds.".formatted(name, AWAY_SECONDS)));
     print(
         2 * gone.size() < NODES
             ? "The others continue, and no acknowledged message is lost."

@@ -51,7 +51,7 @@ final class Access {
     if (!idPrefix.isEmpty() && entry.containsKey("use-username-as-client-id")) {
       report.note(
           requireNonNull(listener.option("use_username_as_clientid")),
-          "comes before clientid_prefixes here, so the user names must have that prefix");
+          "is applied before clientid_prefixes in Relais, so the user names must have that prefix");
     }
     Line plugin = listener.dynamicSecurity();
     Guard guard = plugin == null ? ofFiles(listener) : ofPlugin(plugin);
@@ -78,7 +78,8 @@ final class Access {
         && rules.stream().anyMatch(Access::needsName)) {
       report.note(
           acl,
-          "names users, but no password_file checks them. mosquitto believes any name; here, such clients are anonymous until you add users");
+          "names users, but no password_file checks them. mosquitto accepts any name; in Relais, such"
+              + " clients are anonymous until you add users");
     }
     return new Guard(passwords == null ? null : passwords.path(), rules, true);
   }
@@ -102,7 +103,8 @@ final class Access {
               plugin.holdsBack());
       report.note(
           file,
-          "has become rules for each user. Relais has no $CONTROL topics: manage users with `relais passwd` or the dashboard");
+          "was converted to rules for each user. Relais has no $CONTROL topics: manage users with"
+              + " `relais passwd` or the dashboard");
       plugins.put(file.path(), known);
     }
     return known;
@@ -144,7 +146,8 @@ final class Access {
     } else {
       report.note(
           source,
-          "mosquitto lets everybody read $SYS; here it is read from this machine, or where a rule allows it");
+          "mosquitto lets everybody read $SYS; in Relais, it is readable only from this machine, or"
+              + " where a rule allows it");
     }
     if (!idPrefix.isEmpty()) {
       authorization.putIfAbsent("rules", List.of(lastConnectRule()));
@@ -166,7 +169,7 @@ final class Access {
         rules = List.of(AccessRule.allow("all", "#"), AccessRule.allow("all", "$SYS/#"));
         report.note(
             source,
-            "the listener %s may use all topics, but of those that begin with $ only $SYS; add a rule for others"
+            "the listener %s may use $SYS and all topics that do not begin with $; add a rule for other $ topics"
                 .formatted(name));
       }
       for (AccessRule rule : rules) {
@@ -174,7 +177,8 @@ final class Access {
         if (chars > RULE_CHARS_MAX) {
           throw new IOException(
               source
-                  + ": the access rules would have more than 1 MiB, which no configuration can hold; use pattern lines with %u instead of lines for each user");
+                  + ": the access rules would exceed 1 MiB, which is too large for a configuration; use"
+                      + " pattern lines with %u instead of lines for each user");
         }
         boolean evadesPrefix =
             rule.allows()
@@ -225,7 +229,8 @@ final class Access {
         entry(listener).put("tenants-only", true);
         report.note(
             line,
-            "has become a tenant. Unlike in mosquitto, its client IDs are its own, and its topics that begin with $ are below $tenant/");
+            "was converted to a tenant. Unlike in mosquitto, it has its own client ID namespace, and its"
+                + " topics that begin with $ are under $tenant/");
       }
     }
     Map<String, Object> tenants = new LinkedHashMap<>();

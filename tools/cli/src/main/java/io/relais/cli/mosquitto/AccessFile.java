@@ -72,7 +72,7 @@ final class AccessFile {
     String problem = Topics.problemWithFilter(filter);
     if (problem != null) {
       throw line.wrong(
-          "'%s' is no topic filter: %s%s"
+          "'%s' is not a valid topic filter: %s%s"
               .formatted(
                   filter, problem, filter.contains(" #") ? ". A comment needs its own line" : ""));
     }
@@ -92,7 +92,7 @@ final class AccessFile {
     if (isLiteral) {
       report.note(
           line,
-          "%s is %s: in a line topic, %%u and %%c are plain text. Did you mean pattern?"
+          "%s is %s: in a topic line, %%u and %%c are plain text. Did you mean pattern?"
               .formatted(filter, allows ? "left out" : "denied for any name"));
       if (allows) {
         return;

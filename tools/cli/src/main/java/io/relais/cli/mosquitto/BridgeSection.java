@@ -54,7 +54,7 @@ final class BridgeSection {
           "local_password", NO_RULES,
           "idle_timeout", ALWAYS_ON,
           "threshold", ALWAYS_ON,
-          "restart_timeout", "is not needed: Relais tries again with pauses of up to 30 s",
+          "restart_timeout", "is not needed: Relais retries with delays of up to 30 s",
           "bridge_attempt_unsubscribe",
               "is not needed: Relais unsubscribes only from filters that you remove",
           "bridge_tls_version", "has no counterpart: Relais offers TLS 1.2 and 1.3",
@@ -110,7 +110,7 @@ final class BridgeSection {
       numbers.put(stem, number);
     }
     if (!name.equals(connection.value())) {
-      say("has the name " + name + " here");
+      say("is named " + name + " in Relais");
     }
     return name;
   }
@@ -125,10 +125,10 @@ final class BridgeSection {
             : entries.isEmpty()
                 ? "it has no usable topic"
                 : unused.containsKey("bridge_psk")
-                    ? "Relais has no TLS with pre-shared keys; use certificates"
+                    ? "Relais does not support TLS with pre-shared keys; use certificates"
                     : null;
     if (problem != null) {
-      report.leaveOut(connection, connection.value() + " is NOT taken over: " + problem);
+      report.leaveOut(connection, connection.value() + " is NOT imported: " + problem);
       return null;
     }
     server(name);
@@ -151,7 +151,7 @@ final class BridgeSection {
     if (ca != null) {
       bridge.put("ca", ca.path());
       if (folder != null || system) {
-        note(ca, "has the only authorities that Relais trusts for this bridge");
+        note(ca, "contains the only CAs that Relais trusts for this bridge");
       }
     } else if (folder != null && !system && !folder.path().startsWith("/etc/ssl/certs")) {
       bridge.put(
@@ -160,9 +160,9 @@ final class BridgeSection {
               "bridge-" + name + "-ca.crt",
               authorities(folder),
               folder,
-              "a copy of its authorities"));
+              "a copy of its CA certificates"));
     } else if (folder != null) {
-      note(folder, "is replaced by the authorities of the JDK. For a private authority, set ca");
+      note(folder, "is replaced by the JDK's trust store. For a private CA, set ca");
     }
     if (flag("bridge_insecure", false) && tls) {
       bridge.put("check-host-name", false);
@@ -172,7 +172,7 @@ final class BridgeSection {
     if (alpn != null && tls && alpn.firstWord().matches("[!-~]{1,255}")) {
       bridge.put("alpn", alpn.firstWord());
     } else if (alpn != null) {
-      note(alpn, "is left out: it needs TLS, and a name of ASCII characters");
+      note(alpn, "is left out: it needs TLS and an ASCII name");
     }
     for (String key : List.of("bridge_certfile", "bridge_keyfile")) {
       Line file = unused.remove(key);
@@ -269,7 +269,8 @@ final class BridgeSection {
     }
     if (flag("local_cleansession", clean)) {
       say(
-          "has a clean local session, but here outgoing messages of QoS 1 and 2 always wait while the bridge is down");
+          "has a clean local session, but Relais always queues outgoing QoS 1 and 2 messages while the"
+              + " bridge is down");
     }
   }
 
@@ -285,7 +286,7 @@ final class BridgeSection {
       if (topic != null) {
         note(
             topic,
-            "applies only at the other broker. Here, the state is at $SYS/broker/connection/"
+            "applies only at the remote broker. In Relais, the state is at $SYS/broker/connection/"
                 + clientId
                 + "/state");
       }
@@ -303,7 +304,7 @@ final class BridgeSection {
     unused.remove("round_robin");
     if (addresses.size() > 1) {
       say(
-          "tries its addresses in order each time, and stays with the first that answers, whatever round_robin says");
+          "tries its addresses in order each time, and uses the first that responds, regardless of round_robin");
     }
     unused.forEach((key, line) -> note(line, LEFT_OUT.getOrDefault(key, "has no counterpart")));
   }

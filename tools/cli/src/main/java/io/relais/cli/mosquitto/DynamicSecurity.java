@@ -102,7 +102,7 @@ final class DynamicSecurity {
         || !name.equals(name.strip())
         || !Topics.isPortable(name)) {
       report.leaveOut(
-          named, "has the user '%s', whose name a password file cannot hold".formatted(name));
+          named, "has the user '%s', whose name is not valid in a password file".formatted(name));
     } else if (hash != null) {
       users.add(name + ":" + hash);
     }
@@ -235,7 +235,7 @@ final class DynamicSecurity {
     }
     if (Topics.problemWithFilter(filter) != null) {
       throw named.wrong(
-          "has '%s' in the role %s, which is no topic filter".formatted(filter, role));
+          "has '%s' in the role %s, which is not a valid topic filter".formatted(filter, role));
     }
     // mosquitto 2.1 fills in %u and %c, and is the first to count its changes in this file.
     boolean isLiteral = AccessRule.hasPlaceholder(filter) && !root.has("changeIndex");
@@ -305,7 +305,7 @@ final class DynamicSecurity {
     steps += more;
     if (steps > STEPS_MAX) {
       throw named.wrong(
-          "gives its users more than 1,000,000 entries of roles, which no configuration can hold");
+          "gives its users more than 1,000,000 role entries, which is too many for a configuration");
     }
   }
 

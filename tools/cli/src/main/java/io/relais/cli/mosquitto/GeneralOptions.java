@@ -39,28 +39,28 @@ final class GeneralOptions {
       Map.ofEntries(
           needless("allow_duplicate_messages", "a client gets each message once"),
           needless("auth_plugin_deny_special_chars", "names are never wildcards here"),
-          needless("autosave_interval", "nothing waits to be saved here"),
-          needless("autosave_on_changes", "nothing waits to be saved here"),
+          needless("autosave_interval", "Relais saves changes as they happen"),
+          needless("autosave_on_changes", "Relais saves changes as they happen"),
           needless("log_facility", "the log goes to standard error"),
-          needless("log_timestamp", "each line of the log has the time"),
-          needless("log_timestamp_format", "each line of the log has the time"),
+          needless("log_timestamp", "every log line has a timestamp"),
+          needless("log_timestamp_format", "every log line has a timestamp"),
           needless("persistence_file", "the store is a folder of files"),
-          needless("pid_file", "the process stays in the foreground; what starts it knows its id"),
+          needless("pid_file", "the process stays in the foreground, so its parent knows the process ID"),
           needless("psk_file", "only a listener with psk_hint uses it"),
           needless("set_tcp_nodelay", "it is always set"),
-          needless("user", "the process stays the user that starts it"),
-          needless("websockets_headers_size", "headers have a limit of their own here"),
-          needless("websockets_log_level", "there is no log of its own for WebSocket"),
+          needless("user", "the process runs as the user who starts it"),
+          needless("websockets_headers_size", "Relais has its own header size limit"),
+          needless("websockets_log_level", "there is no separate WebSocket log"),
           lacking("allow_zero_length_clientid", "a client without an ID gets one"),
           lacking("auto_id_prefix", "generated client IDs begin with relais-"),
           lacking(
-              "check_retain_source", "a retained message stays if its publisher loses its rights"),
+              "check_retain_source", "a retained message is kept if its publisher loses its permissions"),
           lacking("max_inflight_bytes", "only the number of messages in flight has a limit"),
           lacking("memory_limit", "set -Xmx in RELAIS_JVM_OPTIONS"),
-          lacking("queue_qos0_messages", "QoS 0 messages do not wait for offline clients"),
+          lacking("queue_qos0_messages", "QoS 0 messages are not queued for offline clients"),
           lacking(
               "retain_available", "clients may retain messages, unless an access rule denies it"),
-          lacking("upgrade_outgoing_qos", "a message keeps the QoS of its publisher at most"));
+          lacking("upgrade_outgoing_qos", "a message is never delivered at a higher QoS than it was published with"));
 
   private final Map<String, Line> options = new LinkedHashMap<>();
   private final List<Line> logTypes = new ArrayList<>();
@@ -115,7 +115,7 @@ final class GeneralOptions {
     limits.put("payload-bytes", payload);
     Line packet = options.get("max_packet_size");
     if (packet != null) {
-      report.note(packet, "counts all of a packet, limits.payload-bytes its payload");
+      report.note(packet, "limits the whole packet, but limits.payload-bytes limits only the payload");
     }
     if (options.containsKey("max_inflight_messages")) {
       limits.put("max-inflight", limit("max_inflight_messages", 65_535));
@@ -128,7 +128,7 @@ final class GeneralOptions {
       long bytes = limit("max_queued_bytes", 1L << 50);
       limits.put("queue-bytes", Math.max(bytes, Math.max(payload, 1_024)));
       if (bytes < payload) {
-        report.note(queue, "is less than the largest payload, and made as large as that");
+        report.note(queue, "is less than the maximum payload size, so it was raised to that size");
       }
     }
     List<Long> aliases = numbers(listeners, "max_topic_alias");
@@ -171,7 +171,7 @@ final class GeneralOptions {
   private static long hours(Line line) throws IOException {
     Matcher written = Pattern.compile("(\\d{1,9})\\s*([hdwmy])").matcher(line.value());
     if (!written.lookingAt()) {
-      throw line.wrong("is '" + line.firstWord() + "'; write a time like 14d");
+      throw line.wrong("is '" + line.firstWord() + "'; write a duration like 14d");
     }
     return Long.parseLong(written.group(1))
         * switch (written.group(2)) {

@@ -80,7 +80,7 @@ record Line(Path file, int number, String key, String value) {
           ? Path.of(value.substring(0, comment.start()).strip())
           : Path.of(value);
     } catch (InvalidPathException e) {
-      throw wrong("needs a path, but its value is none: " + e.getReason());
+      throw wrong("is not a valid path: " + e.getReason());
     }
   }
 
@@ -137,7 +137,8 @@ record Line(Path file, int number, String key, String value) {
         if (includedBytes > INCLUDED_BYTES_MAX) {
           throw new IOException(
               line.where()
-                  + ": the included files have more than 16 MiB together; include only folders with configuration, and each once");
+                  + ": the included files total more than 16 MiB; include only configuration folders, and"
+                      + " each only once");
         }
       }
     }
@@ -176,14 +177,14 @@ record Line(Path file, int number, String key, String value) {
 
   private static byte[] content(Path file, int bytesMax) throws IOException {
     if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a directory, not a file of mosquitto");
+      throw new IOException(file + " is a directory, not a mosquitto file");
     }
     // A device or a pipe has no size that could be checked first.
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(bytesMax + 1);
       if (bytes.length > bytesMax) {
         throw new IOException(
-            "%s is larger than %d MiB and surely no configuration".formatted(file, bytesMax >> 20));
+            "%s is larger than %d MiB, which is too large for a configuration file".formatted(file, bytesMax >> 20));
       }
       return bytes;
     }

@@ -171,7 +171,8 @@ final class ListenerSection {
     }
     noteIfSet(
         "enable_proxy_protocol",
-        "trusts only a proxy on this machine. If yours is on another, add its address to trusted-proxies of the listener",
+        "trusts only a proxy on this machine. If your proxy runs elsewhere, add its address to the"
+            + " listener's trusted-proxies",
         report);
   }
 
@@ -262,7 +263,7 @@ final class ListenerSection {
     if (!plugin.value().contains("mosquitto_dynamic_security")) {
       obstruct(
           plugin,
-          "%s cannot run in Relais. docs/authentication.md has its sources of users, and docs/permissions.md those of permissions"
+          "%s cannot run in Relais. See docs/authentication.md for supported sources of users, and docs/permissions.md for sources of permissions"
               .formatted(plugin.firstWord()));
     } else if (dynamicSecurity() == null) {
       obstruct(plugin, "needs plugin_opt_config_file");
@@ -319,7 +320,7 @@ final class ListenerSection {
     if (known.size() < names.size()) {
       report.note(
           given,
-          "has entries that are not names of suites with forward secrecy. Relais offers "
+          "has entries that are not names of cipher suites with forward secrecy. Relais offers "
               + (known.isEmpty() ? "all such suites" : String.join(", ", known)));
     }
     return known;

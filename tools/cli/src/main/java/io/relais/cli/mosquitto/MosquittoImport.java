@@ -103,7 +103,7 @@ public final class MosquittoImport {
       boolean isOfAccess = ListenerSection.ACCESS_OPTIONS.contains(key);
       if (key.equals("listener")) {
         if (listeners.size() == LISTENERS_MAX) {
-          throw line.wrong("is one too many: Relais has up to " + LISTENERS_MAX);
+          throw line.wrong("is one too many: Relais supports up to " + LISTENERS_MAX);
         }
         listeners.add(new ListenerSection(line));
         current.put(line.file(), listeners.getLast());
@@ -136,7 +136,8 @@ public final class MosquittoImport {
               line ->
                   report.note(
                       line,
-                      "has no listener before it in its file, so it is for the default listener. Without port, that one is not opened"));
+                      "has no listener before it in its file, so it applies to the default listener,"
+                          + " which is not opened unless port is set"));
     }
     strays.forEach(MosquittoImport::onStray);
     for (ListenerSection listener : listeners) {
@@ -199,7 +200,7 @@ public final class MosquittoImport {
   private static void onStray(Line line, ListenerSection before) {
     if (PROTECTS.matcher(line.key()).find() && !line.key().contains("anonymous")) {
       before.obstruct(
-          line, "has no listener before it in its file; move it to the one that it is for");
+          line, "has no listener before it in its file; move it below the listener it applies to");
     }
   }
 

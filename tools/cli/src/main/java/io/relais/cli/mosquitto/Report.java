@@ -57,9 +57,9 @@ final class Report {
   Imported with(Path source, Map<String, Object> configuration) {
     var yaml =
         new StringBuilder(
-            Yaml.comment("Taken over from " + source + " by `relais config import`."));
+            Yaml.comment("Imported from " + source + " by `relais config import`."));
     comment("LEFT OUT:", leftOut, yaml);
-    comment("Not taken over, or different here:", notes, yaml);
+    comment("Not imported, or different in Relais:", notes, yaml);
     yaml.append('\n').append(Yaml.of(configuration));
     List<Note> all = new ArrayList<>(notes);
     all.addAll(leftOut);

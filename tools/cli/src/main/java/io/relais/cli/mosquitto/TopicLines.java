@@ -41,7 +41,7 @@ final class TopicLines {
     for (Topic topic : topics) {
       String problem = problem(topic);
       if (problem != null) {
-        report.leaveOut(topic.line, topic.line.value() + " is NOT taken over: " + problem);
+        report.leaveOut(topic.line, topic.line.value() + " is NOT imported: " + problem);
         continue;
       }
       boolean out = !topic.direction.equals("in") && outgoing.add(topic.local + topic.pattern);
@@ -105,7 +105,7 @@ final class TopicLines {
         return "a prefix cannot contain a wildcard";
       }
       if (SubscriptionFilter.hasPrefix(prefix + topic.pattern)) {
-        return "a bridge takes only plain filters";
+        return "a bridge accepts only plain filters";
       }
       String wrong = Topics.problemWithFilter(prefix + topic.pattern);
       if (wrong != null) {

@@ -71,11 +71,11 @@ enum Text {
       "Quel type de machine ? Le type proposé est petit. Tailles et prix :\nhttps://www.scaleway.com/en/pricing/virtual-instances/",
       "¿Qué tipo de máquina? El tipo propuesto es pequeño. Tamaños y precios:\nhttps://www.scaleway.com/en/pricing/virtual-instances/"),
   OTHER_MACHINES(
-      "Change the settings of the machines",
+      "Change the machine settings",
       "Modifier les réglages des machines",
       "Cambiar los ajustes de las máquinas"),
   ASK_MODULE(
-      "Which folder has the module?",
+      "Which folder contains the module?",
       "Quel dossier contient le module ?",
       "¿Qué carpeta contiene el módulo?"),
   ASK_VARIABLES(
@@ -87,7 +87,7 @@ enum Text {
       "Écrivez chacune sous la forme nom=valeur, sans espace ni virgule.",
       "Escriba cada una como nombre=valor, sin espacios ni comas."),
   ASK_SOFTWARE(
-      "What should run there? If unsure, take the first.",
+      "What should run there? If unsure, choose the first option.",
       "Que faut-il y installer ? Dans le doute, prenez le premier choix.",
       "¿Qué hay que instalar? En caso de duda, elija la primera opción."),
   CONTAINER("Relais in a container", "Relais dans un conteneur", "Relais en un contenedor"),
@@ -96,7 +96,7 @@ enum Text {
   MOSQUITTO(
       "Mosquitto in a container", "Mosquitto dans un conteneur", "Mosquitto en un contenedor"),
   ASK_KEY(
-      "Which file has the private SSH key? Leave this empty to use your usual keys.",
+      "Which file contains the private SSH key? Leave this empty to use your usual keys.",
       "Quel fichier contient la clé privée SSH ? Laissez vide pour utiliser vos clés habituelles.",
       "¿Qué archivo contiene la clave privada SSH? Déjelo vacío para usar sus claves habituales."),
   ASK_HOST(
@@ -110,7 +110,7 @@ enum Text {
   NO_HOSTS(
       "Name at least one host.", "Indiquez au moins un hôte.", "Indique al menos un servidor."),
   ASK_COUNT(
-      "How many new instances?\nA Relais cluster needs three in all to survive the loss of one.",
+      "How many new instances?\nA Relais cluster needs three in total to survive the loss of one.",
       "Combien de nouvelles instances ?\nIl en faut trois en tout pour qu'un cluster Relais survive à une panne.",
       "¿Cuántas instancias nuevas?\nUn clúster de Relais necesita tres en total para soportar la pérdida de una."),
   ASK_PACKAGE(
@@ -124,7 +124,7 @@ enum Text {
       "Password for sudo on the hosts:",
       "Mot de passe de sudo sur les hôtes :",
       "Contraseña de sudo en los servidores:"),
-  ADMIN_PASSWORD("Password of admin:", "Mot de passe d'admin :", "Contraseña de admin:"),
+  ADMIN_PASSWORD("Password for admin:", "Mot de passe d'admin :", "Contraseña de admin:"),
   COLUMNS(
       "NAME,STATE,VERSION,ROLE,CLIENTS,ADDRESS",
       "NOM,ÉTAT,VERSION,RÔLE,CLIENTS,ADRESSE",
@@ -154,7 +154,7 @@ enum Text {
       "\nConnectez-vous comme admin. Si vous ne l'avez pas changé, le mot de passe est :\n\n  %s",
       "\nInicie sesión como admin. Si no la ha cambiado, la contraseña es:\n\n  %s"),
   TRUST(
-      "For TLS, they must trust %s",
+      "For TLS, devices must trust %s",
       "Pour TLS, ils doivent faire confiance à %s", "Para TLS, deben confiar en %s"),
   DEVICES(
       "\nDevices connect to %s. They need a user: add one in the dashboard.",
@@ -176,7 +176,7 @@ enum Text {
       "Cela supprime %s et ses données. Dans un cluster, les autres instances en ont une copie.",
       "Esto elimina %s con sus datos. En un clúster, las demás instancias tienen una copia."),
   PAIR(
-      "Two are left, and neither works without the other.",
+      "Two instances will remain, and neither works without the other.",
       "Il en restera deux, et aucune ne fonctionne sans l'autre.",
       "Quedarán dos, y ninguna funciona sin la otra."),
   DESTROYS(
@@ -194,17 +194,17 @@ enum Text {
   STEP_FAILED("FAILED", "ÉCHEC", "FALLO"),
   FINISHED("Finished.", "Terminé.", "Terminado."),
   FAILED(
-      "\nRemove the cause, and try again. The manager does only what is missing.",
+      "\nFix the problem and try again. The manager runs only the remaining steps.",
       "\nCorrigez la cause, puis réessayez. Le gestionnaire ne fait que ce qui manque.",
       "\nCorrija la causa y vuelva a intentarlo. El gestor solo hace lo que falta."),
   LOG_FILE("Log: %s", "Journal : %s", "Registro: %s"),
   RETRY("Try again", "Réessayer", "Reintentar"),
   FORCE(
-      "Skip the hosts that do not answer (--force)",
+      "Skip unreachable hosts (--force)",
       "Ignorer les hôtes qui ne répondent pas (--force)",
       "Omitir los servidores que no responden (--force)"),
   GIVE_PACKAGE(
-      "Name a package (--package)",
+      "Specify a package (--package)",
       "Indiquer un paquet (--package)",
       "Indicar un paquete (--package)"),
   INTERRUPTED(

@@ -43,7 +43,7 @@ public final class FileArguments {
   /// `System.out` hides its errors.
   public static void requirePrinted() throws IOException {
     if (System.out.checkError()) {
-      throw new IOException("The output is incomplete, because standard output did not take it");
+      throw new IOException("The output is incomplete, because writing to standard output failed");
     }
   }
 }
