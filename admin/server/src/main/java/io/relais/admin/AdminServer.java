@@ -375,7 +375,7 @@ public final class AdminServer implements AdminListener {
       if (caller == null) {
         problem(
             exchange,
-            ApiException.unauthorized("Metrics need a token, except on the machine of the node"));
+            ApiException.unauthorized("Metrics need a token, except on the node's own machine"));
         return;
       }
       try {

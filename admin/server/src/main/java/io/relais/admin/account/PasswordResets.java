@@ -92,12 +92,12 @@ public final class PasswordResets implements AutoCloseable {
       }
     } catch (NoSuchFileException e) {
       throw new IOException(
-          "There is no data of Relais in %s; name the data directory, like /var/lib/relais"
+          "There is no Relais data in %s; specify the data directory, like /var/lib/relais"
               .formatted(where),
           e);
     } catch (FileSystemException e) {
       throw new IOException(
-          "Cannot write to %s: %s; run this as the user of the node, or with sudo"
+          "Cannot write to %s: %s; run this as the user that runs the node, or with sudo"
               .formatted(where, requireNonNullElse(e.getReason(), "permission denied")),
           e);
     }
@@ -164,7 +164,7 @@ public final class PasswordResets implements AutoCloseable {
         accounts.isFresh()
             ? List.of(Accounts.FIRST)
             : accounts.names().stream().limit(NAMES_SHOWN_MAX).toList();
-    return "there is no account '%s'; among the accounts are %s"
+    return "there is no account '%s'; existing accounts include %s"
         .formatted(account, String.join(", ", names));
   }
 

@@ -72,7 +72,7 @@ public final class Scopes {
       check.require(
           role.includes(least),
           at,
-          "is '%s', which needs the role %s".formatted(scope, ApiRouter.label(least)));
+          "is '%s', which needs the %s role".formatted(scope, ApiRouter.label(least)));
       check.require(
           maker.hasScope(scope), at, "is '%s', which you do not have yourself".formatted(scope));
       scopes.add(scope);

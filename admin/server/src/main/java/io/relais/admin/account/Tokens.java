@@ -274,7 +274,7 @@ public final class Tokens {
     // Its creator may have been revoked with the keys that were stored until then.
     if (by.keyId() != null && key(by.keyId()) == null) {
       dropKey(id);
-      throw ApiException.unauthorized("Your key has just been removed");
+      throw ApiException.unauthorized("Your API key has just been removed");
     }
     return new Made(id, key, stored);
   }

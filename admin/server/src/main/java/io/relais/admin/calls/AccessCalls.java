@@ -34,7 +34,7 @@ public final class AccessCalls {
   private static final int NAMED_KEYS_MAX = 100;
   private static final String REVOKE = "revokeKeys";
   private static final String REVOKE_IS =
-      "Also remove the API keys that it has created, and those that they have created";
+      "Also remove all API keys that it created, directly or through other keys";
 
   private final Semaphore oneTrial = new Semaphore(1);
   private final Administration broker;
@@ -61,7 +61,7 @@ public final class AccessCalls {
 
   public void addTo(Operations operations) {
     operations
-        .get("/api/v1/accounts", Role.ADMINISTRATOR, "List the accounts of the dashboard and API")
+        .get("/api/v1/accounts", Role.ADMINISTRATOR, "List dashboard and API accounts")
         .givesPageOf(Account.class)
         .handler(this::accounts);
     operations
@@ -89,11 +89,11 @@ public final class AccessCalls {
         .query(
             "createdBy",
             String.class,
-            "Only keys that go back to key:ID or account:NAME, also through other keys")
+            "Only API keys created by key:ID or account:NAME, directly or through other keys")
         .givesPageOf(Key.class)
         .handler(this::keys);
     operations
-        .post("/api/v1/keys", Role.ADMINISTRATOR, "Create an API key; only this answer contains it")
+        .post("/api/v1/keys", Role.ADMINISTRATOR, "Create an API key; only this response contains the key")
         .takes(Key.class)
         .gives(Key.class)
         .creates()
@@ -106,25 +106,25 @@ public final class AccessCalls {
         .get(
             "/api/v1/authorization/rules",
             Role.OPERATOR,
-            "List the rules that decide who may publish and subscribe to what")
+            "List the access rules for publishing and subscribing")
         .givesArrayOf(Rule.class)
         .handler(call -> rules.inForce());
     operations
-        .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all rules")
+        .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all access rules")
         .takes(Rule[].class)
         .does(this::setRules);
     operations
         .post(
             "/api/v1/authorization/rules/copy-to-store",
             Role.ADMINISTRATOR,
-            "Copy the rules of the configuration to the store")
+            "Copy the access rules from the configuration to the store")
         .givesArrayOf(Rule.class)
         .handler(this::copyRules);
     operations
         .post(
             "/api/v1/authorization/rules/try",
             Role.OPERATOR,
-            "Test what other rules would change for current clients")
+            "Test how proposed access rules would affect current clients")
         .takes(Rule[].class)
         .readOnly()
         .gives(RulesTried.class)
@@ -301,7 +301,7 @@ public final class AccessCalls {
     Key before = key(id);
     boolean revokes = call.flag(REVOKE);
     if (!tokens.dropKey(id)) {
-      throw ApiException.notFound("There is no key '" + id + "'");
+      throw ApiException.notFound("There is no API key '" + id + "'");
     }
     audit.note(call, before, null);
     settleKeysOf(KeyCreators.KEY + id, revokes, call);

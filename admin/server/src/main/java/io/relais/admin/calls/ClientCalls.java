@@ -76,7 +76,7 @@ public final class ClientCalls {
         .query(
             "sort",
             String.class,
-            "messages or bytes: one page of the connected clients that publish the most")
+            "messages or bytes: return one page of the connected clients that publish the most")
         .givesPageOf(Client.class)
         .of(
             new NodeScope.Everywhere<Items<Client>>(
@@ -96,8 +96,8 @@ public final class ClientCalls {
         .delete(
             "/api/v1/clients/{clientId}/subscriptions",
             Role.OPERATOR,
-            "End a subscription of a client")
-        .query("filter", String.class, "Topic filter, as the list of subscriptions shows it")
+            "Remove a client's subscription")
+        .query("filter", String.class, "Topic filter, as shown in the subscription list")
         .requires("filter")
         .ofClient()
         .does(this::unsubscribe);
@@ -262,7 +262,7 @@ public final class ClientCalls {
     try {
       return Long.parseLong(cursor);
     } catch (NumberFormatException e) {
-      throw ApiException.invalid("cursor", "is not a cursor from this call");
+      throw ApiException.invalid("cursor", "is not a cursor from this endpoint");
     }
   }
 

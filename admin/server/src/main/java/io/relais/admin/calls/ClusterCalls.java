@@ -63,7 +63,7 @@ public final class ClusterCalls {
         .put(
             "/api/v1/nodes/{id}/drain",
             Role.ADMINISTRATOR,
-            "Send the clients of a node to the other nodes")
+            "Drain a node: move its clients to the other nodes")
         .handler(inClusterWithoutResult(this::drain));
     operations
         .delete(
@@ -80,7 +80,7 @@ public final class ClusterCalls {
         .put(
             "/api/v1/cluster/finalize",
             Role.ADMINISTRATOR,
-            "Finish an upgrade: switch on the newest cluster format, which earlier versions cannot read")
+            "Finalize an upgrade: enable the newest cluster format, which earlier versions cannot read")
         .handler(inClusterWithoutResult(this::finalizeUpgrade));
   }
 

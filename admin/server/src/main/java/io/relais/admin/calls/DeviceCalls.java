@@ -66,7 +66,7 @@ public final class DeviceCalls {
         .get(
             "/api/v1/devices",
             Role.VIEWER,
-            "List devices: client IDs that are connected, have left or were refused")
+            "List devices: client IDs that are connected, have disconnected or were refused")
         .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
         .query(
             "only", String.class, "connected, offline, refused (a login or a message) or duplicate")
@@ -80,7 +80,7 @@ public final class DeviceCalls {
         .delete(
             "/api/v1/devices/{clientId}",
             Role.OPERATOR,
-            "Forget the past of a device; its connection and session stay")
+            "Clear a device's past activity; its connection and session are kept")
         .does(this::forget);
   }
 
@@ -135,7 +135,7 @@ public final class DeviceCalls {
     List<DeviceFacts> found = joined(id, known);
     if (found.isEmpty()) {
       throw ApiException.notFound(
-          "No node that answers remembers the device '" + id.getFirst() + "'");
+          "No reachable node has a record of the device '" + id.getFirst() + "'");
     }
     return told(found.getFirst(), state(found.getFirst(), known), call.caller(), known.missing());
   }
@@ -147,7 +147,7 @@ public final class DeviceCalls {
     audit.note(call, Map.of("clientId", id), null);
     if (missing != null) {
       throw ApiException.unavailable(
-          "This worked on all nodes except %s; repeat it when they answer again"
+          "This worked on all nodes except %s; repeat it when they are reachable again"
               .formatted(String.join(", ", missing)));
     }
   }

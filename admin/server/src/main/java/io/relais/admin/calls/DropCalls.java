@@ -57,7 +57,7 @@ public final class DropCalls {
         reason(call.query("reason")).and(client(call.query("clientId"))).and(topic(call));
     String cursor = call.cursor();
     if (cursor != null && !cursor.matches("\\d+-\\d+-.+")) {
-      throw ApiException.invalid("cursor", "is not a cursor from this call");
+      throw ApiException.invalid("cursor", "is not a cursor from this endpoint");
     }
     return NEWEST_FIRST.page(
         broker.history().drops().stream().filter(wanted).map(this::told), call);

@@ -45,7 +45,7 @@ public final class EntryCalls {
         .get(
             "/api/v1/configuration/sections/{section}",
             Role.ADMINISTRATOR,
-            "Show the keys and the changeable entries of " + String.join(", ", SECTIONS))
+            "Show the settings and editable entries of " + String.join(", ", SECTIONS))
         .requiresUnscopedKey()
         .gives(ConfigurationSection.class)
         .handler(this::show);
@@ -53,8 +53,8 @@ public final class EntryCalls {
         .post(
             "/api/v1/configuration/sections/{section}/test",
             Role.ADMINISTRATOR,
-            "Try an entry from this node, without saving it")
-        .query("dryRun", boolean.class, "Only check its keys")
+            "Test an entry from this node, without saving it")
+        .query("dryRun", boolean.class, "Only validate the entry's settings")
         .readOnly()
         .requiresUnscopedKey()
         .takes(ConfigurationEntry.class)
@@ -134,7 +134,7 @@ public final class EntryCalls {
     EntrySchema schema = schema(call);
     ConfigurationEntry draft = call.body(ConfigurationEntry.class);
     if (draft.value() == null || !draft.value().isObject()) {
-      throw ApiException.invalid("value", "must be an object with the keys of the entry");
+      throw ApiException.invalid("value", "must be an object with the entry's settings");
     }
     String section = call.path("section");
     String name = Objects.requireNonNullElse(draft.name(), "");

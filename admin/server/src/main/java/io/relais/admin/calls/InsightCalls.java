@@ -62,7 +62,7 @@ public final class InsightCalls {
   public void addTo(Operations operations) {
     operations
         .get("/api/v1/slow-subscribers", Role.VIEWER, "List slow subscribers, slowest first")
-        .query("by", String.class, "Sort by latency (default) or by growth of the queue")
+        .query("by", String.class, "Sort by latency (default) or by queue growth")
         .givesPageOf(SlowSubscriber.class)
         .of(NodeScope.listed(SlowSubscriber.class, this::slowest))
         .handler(this::slow);
@@ -100,7 +100,7 @@ public final class InsightCalls {
         .get(
             "/api/v1/delayed",
             Role.OPERATOR,
-            "List delayed messages, in the order of their arrival")
+            "List delayed messages, in order of arrival")
         .givesPageOf(DelayedMessage.class)
         .handler(this::delayed);
     operations
@@ -119,7 +119,7 @@ public final class InsightCalls {
         .query(
             "connected",
             boolean.class,
-            "true: only sessions of connected clients; false: only those of offline ones")
+            "true: only sessions of connected clients; false: only sessions of offline clients")
         .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
         .givesPageOf(KeptSession.class)
         .of(NodeScope.CHOSEN)
@@ -194,7 +194,7 @@ public final class InsightCalls {
     check.require(
         !SubscriptionFilter.hasPrefix(filter),
         "filter",
-        "belongs to a subscription; leave out the part before the actual filter");
+        "has a subscription prefix; leave out the part before the actual filter");
     check.throwIfAny();
     TopicMetrics made = topics.add(filter, call.caller().name());
     audit.note(call, null, Map.of("filter", filter));

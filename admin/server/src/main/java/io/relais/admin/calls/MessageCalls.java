@@ -85,8 +85,8 @@ public final class MessageCalls {
         .get("/api/v1/subscribe", Role.OPERATOR, "Receive messages as server-sent events")
         .query("filter", String.class, "Topic filter; required")
         .requires("filter")
-        .query("qos", int.class, "Highest QoS; default 2")
-        .query("decode", boolean.class, "Whether binary payloads also come as JSON, in `decoded`")
+        .query("qos", int.class, "Maximum QoS; default 2")
+        .query("decode", boolean.class, "Whether binary payloads are also returned as JSON, in `decoded`")
         .givesOther("text/event-stream")
         .does(this::subscribe);
     operations
@@ -143,7 +143,7 @@ public final class MessageCalls {
     }
     if (!payload.isString()) {
       check.require(
-          false, "payload", "is not text; use the encoding json, or put it in quotation marks");
+          false, "payload", "is not a string; use the json encoding, or put it in quotation marks");
       return new byte[0];
     }
     if (encoding != Encoding.BASE64) {

@@ -101,7 +101,7 @@ public final class MetricsCalls {
       check.require(
           pulse.names().contains(name),
           "name",
-          "'%s' is none of %s".formatted(name, String.join(", ", pulse.names())));
+          "'%s' is not one of %s".formatted(name, String.join(", ", pulse.names())));
     }
     Instant now = Instant.now();
     Instant from =

@@ -81,7 +81,7 @@ public final class PastMessageCalls {
         BrokerAnswers.await(history.traces(trace -> id(trace).equals(id), 1));
     if (found.isEmpty()) {
       throw ApiException.notFound(
-          "The node does not remember the message '%s'; traces.messages sets how many it remembers"
+          "The node has no record of the message '%s'; traces.messages sets how many messages it keeps"
               .formatted(id));
     }
     return told(found.getFirst(), true);

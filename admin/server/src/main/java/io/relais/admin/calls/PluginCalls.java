@@ -29,7 +29,7 @@ public final class PluginCalls {
 
   public void addTo(Operations operations) {
     operations
-        .get("/api/v1/plugins", Role.VIEWER, "List plugins, with their keys and failures")
+        .get("/api/v1/plugins", Role.VIEWER, "List plugins, with their settings and failures")
         .givesPageOf(Plugin.class)
         .of(NodeScope.listed(Plugin.class))
         .handler(call -> new Items<>(all(), null));

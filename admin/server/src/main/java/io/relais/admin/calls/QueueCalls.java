@@ -41,7 +41,7 @@ public final class QueueCalls {
             "/api/v1/queues/{name}",
             Role.OPERATOR,
             "Delete a queue with its messages, and disconnect its consumers")
-        .query("filter", String.class, "The filter of the queue, if several have this name")
+        .query("filter", String.class, "The queue's topic filter, if several queues have this name")
         .does(this::delete);
     operations
         .get("/api/v1/streams", Role.VIEWER, "List the streams that clients can replay")

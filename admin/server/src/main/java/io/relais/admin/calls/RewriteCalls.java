@@ -21,11 +21,11 @@ public final class RewriteCalls {
 
   public void addTo(Operations operations) {
     operations
-        .get("/api/v1/rewrite", Role.OPERATOR, "List the rules that rewrite topics")
+        .get("/api/v1/rewrite", Role.OPERATOR, "List topic rewrite rules")
         .givesArrayOf(RewriteRule.class)
         .handler(call -> rewriting.inForce());
     operations
-        .put("/api/v1/rewrite", Role.ADMINISTRATOR, "Replace all rules that rewrite topics")
+        .put("/api/v1/rewrite", Role.ADMINISTRATOR, "Replace all topic rewrite rules")
         .takes(RewriteRule[].class)
         .does(this::set);
   }

@@ -58,7 +58,8 @@ public final class SessionCalls {
         .open(
             "GET",
             "/api/v1/session/first",
-            "Tell whether a new node accepts `admin` with the password `public`, and whether it has single sign-on")
+            "Show whether a new node accepts `admin` with the password `public`, and whether single"
+                + " sign-on is enabled")
         .gives(FirstPassword.class)
         .handler(
             call ->
@@ -99,7 +100,8 @@ public final class SessionCalls {
         username.equals(Accounts.FIRST) && password.equals(Accounts.FIRST_PASSWORD);
     if (triesFirst && hasExpired(call)) {
       throw ApiException.unauthorized(
-          "The password 'public' has expired: it works for an hour after the start. Restart the node, or run `relais store reset-password`");
+          "The password 'public' has expired: it works for an hour after startup. Restart the node, or"
+              + " run `relais store reset-password`");
     }
     boolean first = triesFirst && isKnownPassword(call);
     Accounts.Stored account =
@@ -146,7 +148,7 @@ public final class SessionCalls {
     }
     if (tokens.providerOf(caller.tokenId()) != null) {
       throw ApiException.forbidden(
-          "You use single sign-on, so change your password at its provider");
+          "You use single sign-on, so change your password at your identity provider");
     }
     PasswordChange change = call.body(PasswordChange.class);
     var check = new FieldCheck();
@@ -184,7 +186,7 @@ public final class SessionCalls {
 
   private void signOut(Call call) throws InterruptedException {
     if (call.caller().tokenId().isEmpty()) {
-      throw ApiException.forbidden("To delete a key, use DELETE /api/v1/keys/{id}");
+      throw ApiException.forbidden("To delete an API key, use DELETE /api/v1/keys/{id}");
     }
     tokens.close(call.caller().tokenId());
   }

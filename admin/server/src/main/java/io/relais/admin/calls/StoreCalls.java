@@ -28,7 +28,7 @@ public final class StoreCalls {
         .get(
             "/api/v1/store/backup",
             Role.ADMINISTRATOR,
-            "Download all data of the node as a zip file")
+            "Download all of the node's data as a zip file")
         .query("withoutHistory", boolean.class, "Leave out the telemetry history")
         .givesOther("application/zip")
         .does(call -> backup(call, null));
@@ -36,7 +36,7 @@ public final class StoreCalls {
         .post(
             "/api/v1/store/backup",
             Role.ADMINISTRATOR,
-            "Download a backup that also has the key for secrets, under a passphrase")
+            "Download a backup that includes the encryption key for secrets, protected by a passphrase")
         .requiresUnscopedKey()
         .query("withoutHistory", boolean.class, "Leave out the telemetry history")
         .takes(BackupRequest.class)
@@ -47,7 +47,7 @@ public final class StoreCalls {
         .get(
             "/api/v1/store/secrets",
             Role.ADMINISTRATOR,
-            "Show whether backups reveal the stored secrets, and which of them are missing")
+            "Show whether backups reveal the stored secrets, and which secrets are missing")
         .gives(StoredSecrets.class)
         .handler(unused -> node.secrets().status());
   }

@@ -49,7 +49,7 @@ public final class TimelineCalls {
         .get(
             "/api/v1/clients/{clientId}/timeline",
             Role.OPERATOR,
-            "Show what a client did recently, oldest first")
+            "Show a client's recent activity, oldest first")
         .givesPageOf(TimelineEntry.class)
         .of(NodeScope.paged(TimelineEntry.class, OLDEST_FIRST))
         .handler(this::timeline);
@@ -57,7 +57,7 @@ public final class TimelineCalls {
         .get(
             "/api/v1/clients/{clientId}/timeline/live",
             Role.OPERATOR,
-            "Follow what a client does, as server-sent events; it does not have to be connected")
+            "Follow a client's activity as server-sent events; the client does not have to be connected")
         .query("payloadBytes", int.class, "Bytes to show of each payload, up to 65536; default 0")
         .givesOther("text/event-stream")
         .does(this::live);

@@ -71,7 +71,7 @@ public final class TraceCalls {
         .get(
             "/api/v1/traces/{name}/download",
             Role.OPERATOR,
-            "Download a trace, one line for each entry")
+            "Download a trace, one line per entry")
         .query("format", String.class, "json (a TimelineEntry on each line) or text; default json")
         .givesOther("application/x-ndjson")
         .byNode()

@@ -69,7 +69,7 @@ public final class UserCalls {
 
   public void addTo(Operations operations) {
     operations
-        .get("/api/v1/authentication", Role.OPERATOR, "List the sources that check credentials")
+        .get("/api/v1/authentication", Role.OPERATOR, "List authentication sources")
         .givesPageOf(AuthenticationSource.class)
         .of(NodeScope.summed(AuthenticationSource.class, AuthenticationSource::name, Sums::of))
         .handler(
@@ -115,7 +115,7 @@ public final class UserCalls {
         .post(
             "/api/v1/users/copy-to-store",
             Role.ADMINISTRATOR,
-            "Copy the users of the password file to the store")
+            "Copy the users from the password file to the store")
         .gives(UsersImported.class)
         .handler(this::copyToStore);
     operations
@@ -412,7 +412,7 @@ public final class UserCalls {
         report.refuse(
             line, "is in the password file; change the user there, or copy that file to the store");
       } else if (!isNew && !replace) {
-        report.refuse(line, "already exists; to replace it, use the option 'replace'");
+        report.refuse(line, "already exists; to replace it, use the 'replace' option");
       } else if (!allowsVerifiers()
           && (user.passwordHash() == null ? scram : Passwords.isScram(user.passwordHash()))) {
         report.refuse(line, NO_VERIFIERS);

@@ -131,8 +131,7 @@ final class UserFile {
             Line.wrong(
                 number,
                 name != null && name.isString() ? name.stringValue() : null,
-                "has an unknown field or a wrong value; use username, password, passwordHash and"
-                    + " groups"));
+                "has an unknown field or an invalid value; use username, password, passwordHash and groups"));
       }
     }
   }
@@ -197,7 +196,7 @@ final class UserFile {
     }
     if (reader.isOpen()) {
       throw ApiException.invalid(
-          "body", "has a quotation mark in line %d without a closing one".formatted(reader.line()));
+          "body", "has an unclosed quotation mark in line %d".formatted(reader.line()));
     }
   }
 

@@ -51,7 +51,7 @@ public final class DeclarationCalls {
         .get(
             PATH,
             Role.ADMINISTRATOR,
-            "Export all that can be declared, with the hashes of passwords and keys")
+            "Export everything that can be declared, including password and API key hashes")
         .requiresUnscopedKey()
         .gives(JsonNode.class)
         .handler(
@@ -63,13 +63,13 @@ public final class DeclarationCalls {
         .put(
             PATH,
             Role.ADMINISTRATOR,
-            "Make the node or cluster match a declaration in JSON: all of it, or nothing")
-        .query("dryRun", boolean.class, "Only report mistakes, or the difference")
+            "Apply a JSON declaration to the node or cluster, either completely or not at all")
+        .query("dryRun", boolean.class, "Only report errors or the changes that would be made")
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .query(
             "fingerprint",
             String.class,
-            "That of a dry run. If the difference is another now, nothing changes")
+            "The fingerprint from a dry run. If the planned changes no longer match it, nothing is applied")
         .requiresUnscopedKey()
         .takesFile()
         .gives(Difference.class)
@@ -95,7 +95,7 @@ public final class DeclarationCalls {
     String expected = call.query("fingerprint");
     if (expected != null && !expected.equals(difference.fingerprint())) {
       throw ApiException.conflict(
-          "Nothing was changed, because the difference is not the one that was shown; try again");
+          "Nothing was changed, because the planned changes no longer match the preview; try again");
     }
     if (!call.flag("dryRun")) {
       plan.apply().run();
@@ -122,7 +122,7 @@ public final class DeclarationCalls {
     byte[] bytes = call.exchange().getRequestBody().readNBytes(BYTES_MAX + 1);
     if (bytes.length > BYTES_MAX) {
       throw ApiException.invalid(
-          "body", "has more than 4 MiB, which is about 25,000 users; keep more in a database");
+          "body", "is larger than 4 MiB, which is about 25,000 users; use a database for more users");
     }
     String wrong = "The body must be a JSON object with sections like users";
     try {

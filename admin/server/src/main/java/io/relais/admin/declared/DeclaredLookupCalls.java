@@ -33,7 +33,8 @@ public record DeclaredLookupCalls(DocumentStore store, ConfigurationCalls config
         .post(
             "/api/v1/declared/lookup",
             Role.VIEWER,
-            "Find out which of these names are declared in files; also needs the role and scope for listing their kind")
+            "Check which of these names are declared in files; also needs the role and scope for listing"
+                + " that kind of resource")
         .readOnly()
         .takes(DeclaredLookup.class)
         .givesArrayOf(String.class)

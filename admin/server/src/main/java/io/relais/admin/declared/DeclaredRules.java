@@ -35,7 +35,8 @@ record DeclaredRules(AccessRules rules) implements Declarable {
     if (!removed.isEmpty() && !before.isEmpty() && !rules.areConfigured()) {
       throw ApiException.invalid(
           "",
-          "were declared, and are missing now. Without rules, everything is allowed; to have that, write access-rules: []");
+          "were declared, and are missing now. Without rules, everything is allowed; if you want that,"
+              + " write access-rules: []");
     }
     changes.each(
         wanted,

@@ -94,7 +94,7 @@ record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) impl
         .require(
             !KEPT.equals(given.password),
             "password",
-            "cannot be " + KEPT + "; give it with from-file or from-env");
+            "cannot be " + KEPT + "; supply it with from-file or from-env");
     if (given.password != null) {
       check.password("password", given.password);
     }

@@ -19,11 +19,11 @@ public record MachineMeters(Node node, @Nullable ServerTls https) {
     if (data != null) {
       meters.gauge(
           "disk.free.bytes",
-          "Free space on the disk of the data directory",
+          "Free space on the disk that holds the data directory",
           data.toFile().getUsableSpace());
       meters.gauge(
           "disk.size.bytes",
-          "Size of the disk of the data directory",
+          "Size of the disk that holds the data directory",
           data.toFile().getTotalSpace());
     }
     for (Listener one : node.describeListeners()) {
@@ -44,7 +44,7 @@ public record MachineMeters(Node node, @Nullable ServerTls https) {
   private static void expiry(Meters meters, String of, Instant at) {
     meters.gauge(
         "certificate.expiry.timestamp.seconds",
-        "When the certificate of a listener, of admin or of the cluster expires",
+        "Expiry time of a listener, admin or cluster certificate",
         at.getEpochSecond(),
         "certificate",
         of);

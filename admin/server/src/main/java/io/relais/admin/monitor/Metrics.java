@@ -58,12 +58,12 @@ public final class Metrics {
                                 .listenerCounters()
                                 .refusedByName()
                                 .getOrDefault(reason, 0L))
-                    .description("Connections that a listener refused before MQTT")
+                    .description("Connections that a listener refused before the MQTT handshake")
                     .tags("reason", reason)
                     .register(registry));
     gauge(
         "clients.connected",
-        "Clients that are connected",
+        "Connected clients",
         broker,
         b -> b.clients().connectedCount());
     gauge("sessions", "Stored sessions", broker, b -> b.store().sizes().sessions());
@@ -74,7 +74,7 @@ public final class Metrics {
         b -> b.store().sizes().subscriptions());
     gauge(
         "sessions.heap.bytes",
-        "Estimated heap of stored sessions and their subscriptions",
+        "Estimated heap used by stored sessions and their subscriptions",
         broker,
         b -> b.store().sizes().heapBytes());
     gauge("messages.queued", "Messages in queues", broker, b -> b.store().sizes().queuedMessages());
@@ -98,7 +98,7 @@ public final class Metrics {
         h -> h.damage() == null ? 0 : 1);
     gauge(
         "store.scrub.last.clean.timestamp.seconds",
-        "When a scrub last found all table files intact; 0: not since the start",
+        "When a scrub last found all table files intact; 0 if none has since startup",
         health,
         h -> (double) TimeUnit.MILLISECONDS.toSeconds(h.cleanScrubMillis()));
     held("strangers", broker, HeldBytes::strangers);
@@ -125,10 +125,10 @@ public final class Metrics {
     gauge(
         "cpu.cores", "Processors that the process can use", runtime, Runtime::availableProcessors);
     gauge("heap.used.bytes", "Heap in use", runtime, r -> r.totalMemory() - r.freeMemory());
-    gauge("heap.max.bytes", "Limit of the heap", runtime, Runtime::maxMemory);
+    gauge("heap.max.bytes", "Maximum heap size", runtime, Runtime::maxMemory);
     gauge(
         "threads",
-        "Threads of the process",
+        "Threads in the process",
         ManagementFactory.getThreadMXBean(),
         b -> b.getThreadCount());
     gauge(
@@ -137,19 +137,19 @@ public final class Metrics {
         ManagementFactory.getRuntimeMXBean(),
         b -> b.getUptime() / 1000.0);
     Gauge.builder("relais.build", () -> 1)
-        .description("Always 1, with the versions of Relais and Java")
+        .description("Always 1, labeled with the Relais and Java versions")
         .tags(Tags.of("version", version, "java", Runtime.version().toString()))
         .register(registry);
   }
 
   private void cluster(Store store) {
-    cluster("quorum", "1 while this node has a majority", store, view -> view.hasQuorum() ? 1 : 0);
+    cluster("quorum", "1 while this node has a quorum", store, view -> view.hasQuorum() ? 1 : 0);
     cluster(
         "leader",
-        "1 while this node leads",
+        "1 while this node is the leader",
         store,
         view -> store.node().equals(view.leader()) ? 1 : 0);
-    cluster("members", "Nodes that vote", store, view -> view.members().size());
+    cluster("members", "Voting nodes", store, view -> view.members().size());
     cluster(
         "lag.entries",
         "Log entries that this node knows of and has not applied yet",
@@ -158,7 +158,7 @@ public final class Metrics {
     Replication replication = store.replication();
     FunctionCounter.builder(
             "relais.cluster.leader.changes", replication, Replication::leaderChanges)
-        .description("Changes of the leader that this node has seen")
+        .description("Leader changes that this node has seen")
         .register(registry);
     FunctionCounter.builder("relais.cluster.replications", replication, Replication::entries)
         .description("Log entries that this node has sent and applied")
@@ -193,7 +193,7 @@ public final class Metrics {
   public void add(Refusals refusals) {
     for (Refusals.Reason reason : Refusals.Reason.values()) {
       FunctionCounter.builder("relais.api.refused", refusals, all -> all.get(reason))
-          .description("Connections and requests that the API refused or ended")
+          .description("Connections and requests that the API refused or terminated")
           .tags("reason", reason.label())
           .register(registry);
     }
@@ -203,7 +203,7 @@ public final class Metrics {
     Gauge.builder(
             "relais.held.bytes", broker, b -> bytes.applyAsDouble(b.measurements().heldBytes()))
         .description(
-            "Memory of clients before their login (strangers), and of incomplete packets (senders)")
+            "Memory used by clients that have not logged in yet (strangers) and by incomplete packets (senders)")
         .tags("by", by)
         .register(registry);
   }

@@ -92,7 +92,7 @@ public final class OtlpExporter implements AutoCloseable {
           RepeatableRequest.send(http, request.build(), BodyHandlers.discarding())
               .get()
               .statusCode();
-      return status / 100 == 2 ? null : "it answered with status " + status;
+      return status / 100 == 2 ? null : "it responded with status " + status;
     } catch (IOException | ExecutionException e) {
       return WebService.problem(e);
     }

@@ -71,7 +71,8 @@ public final class QueueWatch implements MetricsSampler.Watcher {
             .toList();
     meters.gauge(
         "queues.incomplete",
-        "1 while queues lack their series: beyond 1000, or because the store does not answer",
+        "1 while per-queue series are missing, because there are more than 1000 queues or the store is"
+            + " not responding",
         found.equals(Optional.of(shown)) ? 0 : 1);
     for (KeptState.Depth one : shown) {
       SubscriptionFilter filter = one.filter();
@@ -85,7 +86,7 @@ public final class QueueWatch implements MetricsSampler.Watcher {
       };
       meters.gauge(
           "queue.messages",
-          "Messages that no consumer of a queue has got yet, on all nodes",
+          "Messages in a queue that no consumer has received yet, on all nodes",
           one.messages(),
           tags);
       meters.gauge("queue.bytes", "Size of the messages in a queue", one.bytes(), tags);
@@ -96,7 +97,7 @@ public final class QueueWatch implements MetricsSampler.Watcher {
           tags);
       meters.gauge(
           "queue.oldest.age.seconds",
-          "How long the first message of a queue has waited, at most since this node started",
+          "How long the oldest message in a queue has waited, capped at this node's uptime",
           ages.age(one.id(), seconds()),
           tags);
     }

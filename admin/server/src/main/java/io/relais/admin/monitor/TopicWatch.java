@@ -151,31 +151,31 @@ public final class TopicWatch implements MetricsSampler.Watcher {
           TopicMeter.Counts counts = entry.meter.counts();
           meters.counter(
               "topic.messages.received",
-              "Messages that were published to a watched filter",
+              "Published messages that match a watched filter",
               counts.messagesIn(),
               "filter",
               filter);
           meters.counter(
               "topic.messages.sent",
-              "Messages of a watched filter that were sent",
+              "Sent messages that match a watched filter",
               counts.messagesOut(),
               "filter",
               filter);
           meters.counter(
               "topic.messages.dropped",
-              "Messages of a watched filter that were dropped",
+              "Dropped messages that match a watched filter",
               counts.dropped(),
               "filter",
               filter);
           meters.counter(
               "topic.received.bytes",
-              "Payloads that were published to a watched filter",
+              "Payload bytes of published messages that match a watched filter",
               counts.bytesIn(),
               "filter",
               filter);
           meters.counter(
               "topic.sent.bytes",
-              "Payloads of a watched filter that were sent",
+              "Payload bytes of sent messages that match a watched filter",
               counts.bytesOut(),
               "filter",
               filter);

@@ -216,7 +216,7 @@ public final class ClusterTraces {
           fetch();
         } catch (IOException | ApiException e) {
           isLastPiece = true;
-          String text = "entries of the node '%s' are missing: %s".formatted(node, e.getMessage());
+          String text = "entries from node '%s' are missing: %s".formatted(node, e.getMessage());
           return new TimelineEntry(
               Instant.now(),
               "",

@@ -275,7 +275,7 @@ public final class Traces implements AutoCloseable {
     var recording = new Recording(trace, open(name));
     try {
       if (!shelf.create(id(name), trace)) {
-        throw ApiException.conflict("There is a trace '" + name + "' already");
+        throw ApiException.conflict("The trace '" + name + "' already exists");
       }
     } catch (RuntimeException e) {
       forget(name, recording.out);

@@ -12,7 +12,7 @@ public record Damage(String subject, String message, boolean isInUse) {
   public static Damage ofFilesSetAside(Path folder) {
     return new Damage(
         folder.getFileName().toString(),
-        "the history was damaged, so Relais has started a new one. The old files are in %s. Restore a backup or rescue their data, and then move that folder elsewhere to end this alarm"
+        "the history was damaged, so Relais has started a new one. The old files are in %s. Restore a backup or recover their data, and then move that folder elsewhere to clear this alarm"
             .formatted(folder),
         false);
   }

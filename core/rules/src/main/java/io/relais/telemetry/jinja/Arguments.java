@@ -18,7 +18,7 @@ record Arguments(List<Object> listed, Map<String, Object> named, Scope scope) {
   }
 
   Object get(int position) {
-    require(position < listed.size(), "lacks an argument");
+    require(position < listed.size(), "is missing an argument");
     return listed.get(position);
   }
 

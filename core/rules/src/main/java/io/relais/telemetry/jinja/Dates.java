@@ -100,7 +100,7 @@ final class Dates {
   }
 
   static String text(Duration time) {
-    require(!time.isNegative(), "writes a negative timedelta");
+    require(!time.isNegative(), "outputs a negative timedelta");
     String days =
         time.toDays() == 0 ? "" : time.toDays() + (time.toDays() == 1 ? " day, " : " days, ");
     return String.format(

@@ -103,7 +103,7 @@ final class Methods {
     if (value instanceof String) {
       return Printer.text(value, scope);
     }
-    throw Python.typeMismatch(value, "a text");
+    throw Python.typeMismatch(value, "a string");
   }
 
   private static Filters.Filter ofText(BiFunction<String, Arguments, Object> result) {
@@ -145,7 +145,7 @@ final class Methods {
           text.isBlank() ? List.of() : List.of(text.strip().split("\\s++", limit)), with.scope());
     }
     String sign = string(separator, with.scope());
-    require(!sign.isEmpty(), "searches for an empty text");
+    require(!sign.isEmpty(), "searches for an empty string");
     with.scope().spendSearch(text, sign);
     List<Object> parts = new ArrayList<>();
     int start = 0;

@@ -49,7 +49,7 @@ final class Printer {
           case Map<?, ?> unused -> literal(value, Style.PYTHON, scope, 0);
           case OffsetDateTime time -> Dates.iso(time).replace('T', ' ');
           case Duration time -> Dates.text(time);
-          default -> throw Python.typeMismatch(value, "a text");
+          default -> throw Python.typeMismatch(value, "a string");
         };
     scope.spend(text.length());
     return text;
@@ -77,7 +77,7 @@ final class Printer {
   }
 
   static String literal(Object value, Style style, Scope scope, int depth) {
-    require(depth < Python.DEPTH_MAX, "writes a value that is nested too deeply");
+    require(depth < Python.DEPTH_MAX, "outputs a value that is nested too deeply");
     scope.spend(Scope.STEP);
     boolean isJson = style != Style.PYTHON;
     String space = style == Style.TO_JSON ? "" : " ";
@@ -125,14 +125,14 @@ final class Printer {
         PERCENT
             .matcher(text(format, scope))
             .replaceAll(place -> place.group().equals("%%") ? "%" : formatted(place, next, scope));
-    require(!next.hasNext(), "has more values than its format");
+    require(!next.hasNext(), "has too many values for its format string");
     return text;
   }
 
   /// Like `'{:.1f}'.format(value)`.
   static String braces(String format, Arguments values) {
     if (BRACES.matcher(format).replaceAll("").contains("{")) {
-      throw TemplateException.unknown("a kind of format");
+      throw TemplateException.unknown("a type of format placeholder");
     }
     Iterator<Object> next = values.listed().iterator();
     return BRACES
@@ -148,7 +148,7 @@ final class Printer {
   }
 
   private static String formatted(MatchResult place, Iterator<Object> values, Scope scope) {
-    require(values.hasNext(), "has fewer values than its format");
+    require(values.hasNext(), "has too few values for its format string");
     Object value = values.next();
     String type = requireNonNullElse(place.group("type"), "s");
     String text =

@@ -55,7 +55,7 @@ final class Python {
 
   static TemplateException typeMismatch(Object value, String wanted) {
     if (value instanceof Undefined(String name)) {
-      return new TemplateException("finds no " + shortened(name), true);
+      return new TemplateException("cannot find " + shortened(name), true);
     }
     String found =
         switch (value) {
@@ -130,7 +130,7 @@ final class Python {
         return of(list.get(Math.floorMod(position, list.size())));
       }
     } else if (of instanceof OffsetDateTime || of instanceof Duration) {
-      throw TemplateException.unknown("a member of a time");
+      throw TemplateException.unknown("an attribute of a time value");
     }
     return key instanceof Undefined ? key : new Undefined(Printer.text(key, scope));
   }
@@ -138,7 +138,7 @@ final class Python {
   static Object slice(Object of, Object from, Object to, Scope scope) {
     require(
         defined(of) instanceof String || of instanceof List,
-        "takes a part of something that is no text or list");
+        "slices a value that is not a string or list");
     int length = length(of, scope);
     int start = bound(from, 0, length);
     int end = Math.max(start, bound(to, length, length));

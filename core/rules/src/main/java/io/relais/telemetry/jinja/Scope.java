@@ -44,7 +44,7 @@ final class Scope {
       return own;
     }
     if (name.equals("this") || name.equals("states")) {
-      throw TemplateException.unknown("the states of Home Assistant");
+      throw TemplateException.unknown("Home Assistant states");
     }
     return given.containsKey(name) ? Python.of(given.get(name)) : new Python.Undefined(name);
   }

@@ -31,7 +31,7 @@ final class StatementParser {
   Statement whole() {
     Statement body = block();
     if (!tokens.is(Tokens.Kind.END)) {
-      throw new TemplateException("has " + tokens.word(1) + " without its beginning");
+      throw new TemplateException("has " + tokens.word(1) + " without a matching opening tag");
     }
     return body;
   }
@@ -172,7 +172,7 @@ final class StatementParser {
       } else if (scope.get(names.getFirst()) instanceof Python.Namespace namespace) {
         namespace.members.put(member, value.of(scope));
       } else {
-        throw new TemplateException("sets a member of something that is no namespace");
+        throw new TemplateException("sets an attribute of a value that is not a namespace");
       }
     };
   }
@@ -187,7 +187,7 @@ final class StatementParser {
 
   private static void assign(List<String> names, Object value, Scope scope) {
     List<Object> values = names.size() == 1 ? List.of(value) : Python.elements(value, scope);
-    require(values.size() == names.size(), "has more or fewer values than names for them");
+    require(values.size() == names.size(), "has too many or too few values to unpack");
     for (int i = 0; i < names.size(); i++) {
       scope.set(names.get(i), values.get(i));
     }

@@ -23,7 +23,7 @@ public final class TemplateException extends IllegalArgumentException {
   }
 
   static TemplateException unknown(String what) {
-    return new TemplateException("uses " + what + ", which Relais does not have");
+    return new TemplateException("uses " + what + ", which Relais does not support");
   }
 
   /// Whether it has used an undefined value. That is usual where several values share a topic.

@@ -45,7 +45,7 @@ final class Tokens {
       addText(tag.group().endsWith("-") ? before.stripTrailing() : before);
       at = tag.end();
       if (tag.group().startsWith("{#")) {
-        require(source.indexOf("#}", at) >= 0, "has a comment without an end");
+        require(source.indexOf("#}", at) >= 0, "has an unclosed comment");
         at = source.indexOf("#}", at) + 2;
       } else {
         add(Kind.WORD, tag.group().substring(0, 2));
@@ -93,7 +93,7 @@ final class Tokens {
         read(Kind.WORD, WORD);
       }
     }
-    throw new TemplateException("lacks a closing " + end);
+    throw new TemplateException("is missing a closing " + end);
   }
 
   private void read(Kind kind, Pattern pattern) {
@@ -112,7 +112,7 @@ final class Tokens {
       text.append(
           source.charAt(at) == '\\' && at + 1 < source.length() ? escaped() : source.charAt(at));
     }
-    require(at < source.length(), "has a text without its closing quote");
+    require(at < source.length(), "has a string without a closing quote");
     add(Kind.STRING, text.toString());
     at++;
   }
@@ -123,7 +123,7 @@ final class Tokens {
     if (letter == 'u' || letter == 'x') {
       String code =
           source.substring(at + 2, Math.min(source.length(), at + (letter == 'u' ? 6 : 4)));
-      require(code.chars().allMatch(HexFormat::isHexDigit), "has a wrong character code in a text");
+      require(code.chars().allMatch(HexFormat::isHexDigit), "has an invalid character code in a string");
       at += 1 + code.length();
       return (char) HexFormat.fromHexDigits(code);
     }

@@ -115,7 +115,7 @@ public final class FieldChoice {
             || listed.keySet().stream().anyMatch(one -> one.startsWith(source))) {
           points.onNotice(
               Unreadable.Reason.TOO_LARGE,
-              "\"%s\" is left out: a name can have 8 levels and 200 characters. Keep it with a computed field, or ignore it."
+              "\"%s\" is left out: a name can have at most 8 levels and 200 characters. Keep it with a computed field, or ignore it."
                   .formatted(Texts.cut(source, 100)));
         }
       } else if (!isContainer) {

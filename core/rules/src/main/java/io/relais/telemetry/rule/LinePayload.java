@@ -72,7 +72,7 @@ public final class LinePayload {
     // In `temp=21 hum=40`, each temperature would become a series.
     expect(
         !measurement.isEmpty() && measurement.indexOf('=') < 0,
-        "a measurement before the fields, like air temp=21,hum=40, or the format pairs in the rule");
+        "a measurement before the fields, like air temp=21,hum=40, or the pairs format in the rule");
     SortedMap<String, String> tags = new TreeMap<>();
     while (skip(',')) {
       String name = name("a tag, like site=lyon");
@@ -125,7 +125,7 @@ public final class LinePayload {
                   ? word.substring(0, word.length() - 1)
                   : word;
         };
-    expect(Texts.isNumber(number), "a number, true, false or a text in double quotes");
+    expect(Texts.isNumber(number), "a number, true, false or a string in double quotes");
     return number.indexOf('e') < 0 && number.indexOf('E') < 0
         ? new BigDecimal(number)
         : Texts.number(number);

@@ -109,7 +109,7 @@ public final class NamedFilter {
         !filter.isEmpty() && filter.length() <= LENGTH_MAX,
         "must have 1 to 1,024 characters, like plant/{site}/{machine}");
     require(filter.equals(Texts.name(filter)), "must not contain control characters");
-    require(!filter.startsWith("$"), "must not start with $: rules read the topics of clients");
+    require(!filter.startsWith("$"), "must not start with $: rules read client topics");
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     boolean unnamed = false;
     String[] texts = filter.split("/", -1);
@@ -117,7 +117,7 @@ public final class NamedFilter {
       if (text.equals(FIELD_LEVELS)) {
         require(
             levels.size() == texts.length - 1 && names.add(FIELD),
-            "can have {field...} only as its last level, and not beside {field}");
+            "can have {field...} only as its last level, and not together with {field}");
         levels.add(new Level("#", FIELD));
         continue;
       }
@@ -147,7 +147,7 @@ public final class NamedFilter {
         "has {time}, which is the name of a point's time. Choose another name");
     require(
         !unnamed || names.add(TOPIC),
-        "has {topic}, but + and # already give this tag. Choose another name");
+        "has {topic}, but + and # already produce this tag. Choose another name");
     require(names.size() <= Points.TAGS_MAX, "can have at most " + Points.TAGS_MAX + " names");
     tagsTopic = unnamed;
   }

@@ -144,7 +144,7 @@ public final class PayloadTime {
   private static Unreadable invalid(String text) {
     return new Unreadable(
         Reason.INVALID_TIME,
-        "\"%s\" is not a time. Use a number since 1970 or a text like 2026-03-01T12:00:00Z, or set a time format."
+        "\"%s\" is not a time. Use a Unix timestamp or a string like 2026-03-01T12:00:00Z, or set a time format."
             .formatted(Texts.cut(text, LENGTH_MAX)));
   }
 }

@@ -155,7 +155,7 @@ public final class PointReader {
 
     Points read() throws Unreadable {
       Points.limit(
-          topic.field().length(), Rule.NAME_MAX, "The level {field} has more than %,d characters.");
+          topic.field().length(), Rule.NAME_MAX, "The {field} level has more than %,d characters.");
       points.onLeftOut(payload.problem());
       List<Reading> readings = readingsOfRule.of(payload, points);
       boolean areNamed =
@@ -184,7 +184,8 @@ public final class PointReader {
       if (points.rows().isEmpty() && payload.tree() != null && !asSent && !hasOnlyTemplates) {
         points.onNotice(
             Reason.NO_POINT,
-            "The message has no value that the rule keeps. Check its fields, readings and ignore, or narrow its filter.");
+            "The message has no value that the rule keeps. Check the rule's fields, readings and ignore"
+                + " settings, or narrow its filter.");
       }
       return points.finish();
     }
@@ -318,7 +319,7 @@ public final class PointReader {
             : value instanceof PlainValue plain && plain.text().length() > Values.TEXT_MAX) {
           points.onNotice(
               Reason.TOO_LARGE,
-              "The text \"%s\" is cut to 1,024 characters. Ignore it, or send it to a sink that takes whole messages."
+              "The string \"%s\" is truncated to 1,024 characters. Ignore it, or send it to a sink that accepts whole messages."
                   .formatted(field.name()));
         }
         Object result = Values.convert(value, field, isTyped, fields.hasThreshold(field.name()));

@@ -136,7 +136,7 @@ public final class Points {
     limit(
         characters,
         CHARACTERS_MAX,
-        "The tags, names and texts of the points have more than %,d characters.");
+        "The tags, names and strings of the points have more than %,d characters.");
   }
 
   private static void limitFields(Map<String, Object> values) throws Unreadable {

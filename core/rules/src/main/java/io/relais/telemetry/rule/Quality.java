@@ -74,7 +74,7 @@ public final class Quality {
   static void report(String name, Points to) {
     to.onNotice(
         Unreadable.Reason.BAD_QUALITY,
-        "The device says that \"%s\" is bad, so it is left out. Check its sensor or connection."
+        "The device reports bad quality for \"%s\", so the value is left out. Check its sensor or connection."
             .formatted(name.isEmpty() ? "value" : name));
   }
 }

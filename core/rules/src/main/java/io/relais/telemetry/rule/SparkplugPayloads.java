@@ -41,9 +41,10 @@ final class SparkplugPayloads {
         problem =
             new Unreadable(
                 Reason.NO_BIRTH,
-                "No known birth has the metric \""
+                "No known birth message defines the metric \""
                     + one.name()
-                    + "\". Ask the edge node for a rebirth, or let it connect again. If the alarm limit-reached names sparkplug-births, raise the heap first.");
+                    + "\". Request a rebirth from the edge node, or reconnect it. If the limit-reached"
+                        + " alarm reports sparkplug-births, increase the heap size first.");
       }
     }
     Map<String, Object> tree = new LinkedHashMap<>();

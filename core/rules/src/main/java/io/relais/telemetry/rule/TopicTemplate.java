@@ -29,7 +29,8 @@ public final class TopicTemplate {
         || example.contains("{")
         || example.contains("}")) {
       throw new IllegalArgumentException(
-          "must be a topic like home/{room}/state: up to 1,024 characters, without + and #, and without $ at its beginning");
+          "must be a topic like home/{room}/state: up to 1,024 characters, without + and #, and without"
+              + " a leading $");
     }
     int at = 0;
     for (Matcher name = NAME.matcher(text); name.find(); at = name.end()) {

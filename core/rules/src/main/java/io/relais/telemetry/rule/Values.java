@@ -62,7 +62,7 @@ public final class Values {
             .setScale(0, RoundingMode.HALF_UP)
             .toBigInteger();
     if (whole.bitLength() >= Long.SIZE) {
-      throw invalid(field, Texts.cut(number.toString(), 40), "an integer of 64 bits");
+      throw invalid(field, Texts.cut(number.toString(), 40), "a 64-bit integer");
     }
     return whole.longValue();
   }

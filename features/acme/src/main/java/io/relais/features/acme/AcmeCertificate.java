@@ -160,7 +160,7 @@ final class AcmeCertificate implements Worker.Task {
           next.advised(current, issuer.advise(current.parse()), documents.now(), clock.instant());
     } catch (IOException | GeneralSecurityException e) {
       LOG.info(
-          "Cannot ask when to renew the certificate for {}: {}",
+          "Cannot query when to renew the certificate for {}: {}",
           domains,
           Texts.cut(String.valueOf(e.getMessage()), PROBLEM_CHARS_MAX));
       next =
@@ -186,7 +186,7 @@ final class AcmeCertificate implements Worker.Task {
     } catch (IOException | GeneralSecurityException | ApiException e) {
       String why =
           Texts.cut(
-              (e instanceof ApiException ? "the store says: " : "") + e.getMessage(),
+              (e instanceof ApiException ? "the store reports: " : "") + e.getMessage(),
               PROBLEM_CHARS_MAX);
       LOG.warn("Cannot get a certificate for {}: {}", domains, why);
       attempts.failed(
@@ -222,7 +222,8 @@ final class AcmeCertificate implements Worker.Task {
     Instant from = current == null || isDue() ? Instant.EPOCH : renewal(current).requestAt();
     if (documents.now().isBefore(from)) {
       throw ApiException.conflict(
-          "It was renewed four times in a row, and Let's Encrypt issues five certificates a week for the same names; try again at "
+          "The certificate was renewed four times in a row, and Let's Encrypt issues only five"
+              + " certificates per week for the same names; try again at "
               + documents.toCalendarTime(from).truncatedTo(ChronoUnit.SECONDS));
     }
     documents.requests.put(id, attempts.last().number());
@@ -273,7 +274,7 @@ final class AcmeCertificate implements Worker.Task {
     Ordering.Order order = documents.orders.get(id);
     Instant since = order == null ? null : order.waitingSince();
     return since != null && documents.now().isAfter(since.plus(SLOW))
-        ? "the authority has been working on the order since "
+        ? "the CA has been processing the order since "
             + documents.toCalendarTime(since).truncatedTo(ChronoUnit.SECONDS)
         : null;
   }
@@ -283,7 +284,7 @@ final class AcmeCertificate implements Worker.Task {
     boolean fits = now.isAfter(current.validFrom()) && now.isBefore(current.renewAt());
     return fits || renewal(current).skew().isZero()
         ? null
-        : "the new certificate for %s is valid from %s to %s; check the clock of this machine, and that of the authority"
+        : "the new certificate for %s is valid from %s to %s; check the clocks of this machine and the CA"
             .formatted(domains, current.validFrom(), current.expiresAt());
   }
 }

@@ -116,7 +116,7 @@ public final class AcmeFeature implements Feature, EntryTester {
 
   private void addRoutes(Operations operations) {
     operations
-        .get("/api/v1/acme", Role.VIEWER, "Show the certificate from an ACME authority")
+        .get("/api/v1/acme", Role.VIEWER, "Show the certificate obtained through ACME")
         .gives(AcmeStatus.class)
         .of(NodeScope.CHOSEN)
         .handler(
@@ -125,7 +125,7 @@ public final class AcmeFeature implements Feature, EntryTester {
                     ? new AcmeStatus(List.of(), null, null, null)
                     : certificate.status());
     operations
-        .post("/api/v1/acme/renew", Role.ADMINISTRATOR, "Order a certificate with a new key now")
+        .post("/api/v1/acme/renew", Role.ADMINISTRATOR, "Order a certificate with a new private key now")
         .of(NodeScope.CHOSEN)
         .gives(AcmeStatus.class)
         .handler(this::renew);
@@ -133,7 +133,7 @@ public final class AcmeFeature implements Feature, EntryTester {
 
   private AcmeStatus renew(Call call) {
     if (certificate == null) {
-      throw ApiException.conflict("This node has no section acme in its configuration file");
+      throw ApiException.conflict("This node has no acme section in its configuration file");
     }
     certificate.renewNow();
     context.api().audit().note(call, null, null);
@@ -149,7 +149,7 @@ public final class AcmeFeature implements Feature, EntryTester {
   public Runnable reconfigure(Configuration next) throws IOException {
     if (certificate == null
         && next.listeners().stream().anyMatch(ListenerConfiguration::usesAcme)) {
-      throw new IOException("The section acme is new, so tls.acme needs a restart of the node");
+      throw new IOException("The acme section is new, so tls.acme needs a restart of the node");
     }
     return () -> {};
   }
@@ -159,7 +159,7 @@ public final class AcmeFeature implements Feature, EntryTester {
     if (entry instanceof ListenerConfiguration listener
         && listener.usesAcme()
         && context.configuration().acme() == null) {
-      throw new IOException("tls.acme needs the section acme in the configuration file");
+      throw new IOException("tls.acme needs an acme section in the configuration file");
     }
     return null;
   }

@@ -74,7 +74,7 @@ final class Attempts {
     Attempt last = last();
     if (mustWait()) {
       return requireNonNullElse(
-          last.problem, "the authority allows the next order at " + earliest.get(namesId));
+          last.problem, "the CA allows the next order at " + earliest.get(namesId));
     }
     return last.number == lastBeforeStart ? null : last.problem;
   }
@@ -134,7 +134,7 @@ final class Attempts {
                 why,
                 node,
                 next.truncatedTo(ChronoUnit.SECONDS),
-                least.compareTo(usual) < 0 ? sooner : ", as the authority wants");
+                least.compareTo(usual) < 0 ? sooner : ", as requested by the CA");
     earliest.put(namesId, least.isPositive() ? after(least) : Instant.EPOCH);
     stored.put(id(own.number), new Attempt(own.number, null, next, own.failures + 1, problem));
   }

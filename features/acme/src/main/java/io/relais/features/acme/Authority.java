@@ -111,7 +111,7 @@ final class Authority implements Issuer {
         if (e instanceof AcmeException && !at.isRefused()) {
           throw e;
         }
-        LOG.debug("The order cannot name the old certificate: {}", e.getMessage());
+        LOG.debug("The order cannot reference the old certificate: {}", e.getMessage());
       }
     }
     return login.newOrder().domains(settings.domains()).create();
@@ -143,12 +143,12 @@ final class Authority implements Issuer {
       case VALID -> new Valid(order.getCertificate().getCertificateChain());
       case PENDING -> open(at, order).findFirst().orElse(new Processing(pause));
       case INVALID -> invalid(at, order);
-      default -> throw new IOException("the authority gives the order an unknown status");
+      default -> throw new IOException("the CA returned an unknown order status");
     };
   }
 
   private OrderState invalid(AcmeSession at, Order order) {
-    var refused = new Invalid("the authority refused the order: " + reason(order.getError()));
+    var refused = new Invalid("the CA refused the order: " + reason(order.getError()));
     try {
       return open(at, order).filter(Invalid.class::isInstance).findFirst().orElse(refused);
     } catch (AcmeLazyLoadingException | AcmeProtocolException e) {
@@ -175,17 +175,17 @@ final class Authority implements Issuer {
     String domain = authorization.getIdentifier().getDomain();
     if (!settings.domains().contains(domain) && !settings.domains().contains("*." + domain)) {
       return new Invalid(
-          "the authority asks for %s, which is not in acme.domains".formatted(domain));
+          "the CA asks to validate %s, which is not in acme.domains".formatted(domain));
     }
     Challenge challenge = authorization.<Challenge>findChallenge(solver.type()).orElse(null);
     if (challenge == null) {
-      return new Invalid("the authority offers no %s for %s".formatted(solver.type(), domain));
+      return new Invalid("the CA does not offer %s for %s".formatted(solver.type(), domain));
     }
     // Caddy and step-ca leave a failed challenge pending. One that is processing is tried again.
     if (authorization.getStatus() != Status.PENDING
         || (challenge.getError().isPresent() && challenge.getStatus() != Status.PROCESSING)) {
       return new Invalid(
-          "the authority says: %s; %s"
+          "the CA reports: %s; %s"
               .formatted(reason(challenge.getError()), solver.advice(domain)));
     }
     String url = challenge.getLocation().toString();
@@ -245,7 +245,7 @@ final class Authority implements Issuer {
       JSON suggested = connection.readJsonResponse().get("suggestedWindow").asObject();
       var window = new Window(suggested.get("start").asInstant(), suggested.get("end").asInstant());
       if (!window.end().isAfter(window.start())) {
-        throw new IOException("the authority suggests a window that does not end after its start");
+        throw new IOException("the CA suggests a renewal window that does not end after its start");
       }
       return window;
     }
@@ -274,7 +274,7 @@ final class Authority implements Issuer {
       if (!isFinal(at, e)) {
         throw e;
       }
-      LOG.debug("The authority has no usable account for this key: {}", e.getMessage());
+      LOG.debug("The CA has no usable account for this key: {}", e.getMessage());
       return Optional.empty();
     }
   }
@@ -311,13 +311,13 @@ final class Authority implements Issuer {
                   WebService.shown(settings.directory()),
                   WebService.problem(e.getCause()),
                   e.getCause() instanceof SSLException
-                      ? "; a private authority needs acme.ca"
+                      ? "; for a private CA, set acme.ca"
                       : "");
-      case AcmeServerException e -> "the authority says: " + e.getProblem();
+      case AcmeServerException e -> "the CA reports: " + e.getProblem();
       case IOException e -> String.valueOf(e.getMessage());
 
-      case TimeoutException unused -> "the authority did not answer within a minute";
-      default -> "the server at acme.directory did not answer as expected: " + failure.getMessage();
+      case TimeoutException unused -> "the CA did not respond within a minute";
+      default -> "the server at acme.directory did not respond as expected: " + failure.getMessage();
     };
   }
 }

@@ -49,11 +49,11 @@ record DnsSolver(Path hook, Duration delay) implements Solver {
       Thread.ofPlatform().daemon().name("relais-dns-hook").start(() -> logOutput(process));
       if (!process.waitFor(RUN_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
         throw new IOException(
-            "`%s %s` did not end within %d minutes".formatted(hook, action, RUN_MAX.toMinutes()));
+            "`%s %s` did not finish within %d minutes".formatted(hook, action, RUN_MAX.toMinutes()));
       }
       if (process.exitValue() != 0) {
         throw new IOException(
-            "`%s %s` ended with exit code %d; the log has its output"
+            "`%s %s` failed with exit code %d; see the log for its output"
                 .formatted(hook, action, process.exitValue()));
       }
     } finally {
@@ -72,7 +72,8 @@ record DnsSolver(Path hook, Duration delay) implements Solver {
     } catch (IOException e) {
       throw new IOException(
           e.getMessage()
-              + "; its first line must name an installed program, like #!/bin/sh, and must not end as on Windows (CRLF)",
+              + "; its first line must name an installed program, like #!/bin/sh, and must not have a"
+                  + " Windows line ending (CRLF)",
           e);
     }
   }

@@ -24,7 +24,7 @@ interface Issuer {
   /// The authority has no account for this key, and creates one only with external account binding.
   final class AccountRequired extends Failure {
     AccountRequired() {
-      super("this authority needs acme.eab-kid and acme.eab-hmac-key", Duration.ZERO);
+      super("this CA requires acme.eab-kid and acme.eab-hmac-key", Duration.ZERO);
     }
   }
 

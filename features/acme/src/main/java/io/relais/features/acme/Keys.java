@@ -98,7 +98,7 @@ final class Keys {
               .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()));
       return pem(List.of(certificate), pair.getPrivate());
     } catch (GeneralSecurityException | OperatorCreationException e) {
-      throw new IOException("acme: this JVM cannot make a certificate: " + e.getMessage(), e);
+      throw new IOException("acme: this JVM cannot generate a certificate: " + e.getMessage(), e);
     }
   }
 }

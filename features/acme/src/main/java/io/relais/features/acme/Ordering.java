@@ -172,7 +172,7 @@ final class Ordering {
       throws IOException, InterruptedException {
     if (order.waitingSince != null) {
       if (hasPassed(VALIDATION_MAX, order.waitingSince)) {
-        throw giveUp(order, "the authority has not validated a domain within an hour");
+        throw giveUp(order, "the CA has not validated a domain within an hour");
       }
       return poll(order, pending.pause());
     }

@@ -30,7 +30,7 @@ record AlarmFormatter(
           "just now",
           "for %s",
           "%s ago",
-          "it keeps returning; the next message comes when it has settled",
+          "this alarm keeps recurring; you will be notified again when it has settled",
           "Test from Relais: your alarms will arrive here.",
           List.of("day days", "hour hours", "minute minutes", "second seconds"));
 

@@ -283,6 +283,6 @@ final class AlarmWatch {
     for (int i = 0; i < pings.size() - 1; i++) {
       thresholds.onBlocked("loop-" + i, "an event loop", pings.get(i).lookNanos());
     }
-    thresholds.onBlocked("store", "the thread of the store", pings.getLast().lookNanos());
+    thresholds.onBlocked("store", "the store thread", pings.getLast().lookNanos());
   }
 }

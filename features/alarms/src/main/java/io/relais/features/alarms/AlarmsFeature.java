@@ -100,11 +100,12 @@ public final class AlarmsFeature implements Feature {
                 new LimitCount(
                     "alarms",
                     features.leftOut(),
-                    "more than 5,000 alarms are due, and the others are not raised"),
+                    "more than 5,000 alarms are due; alarms beyond that limit are not raised"),
                 new LimitCount(
                     "limits.flapping",
                     context.broker().access().unwatchedForFlapping(),
-                    "more than 100,000 client IDs connect within its window, so some are forgotten; shorten the window")));
+                    "more than 100,000 client IDs connected within the flapping window, so some are not"
+                        + " tracked; shorten the window")));
     context.metrics(this::measure);
     context.declares(channels.declarable());
     context.on(
@@ -197,7 +198,7 @@ public final class AlarmsFeature implements Feature {
                     "alarm.active", "Active alarms", alarms.active(kind), "name", kind.name()));
     meters.counter(
         "notifications.dropped",
-        "Notifications that a channel has refused for good, or that could not wait for it",
+        "Notifications that a channel permanently rejected, or that could not stay queued",
         queue.dropped());
     context
         .registeredLimits()

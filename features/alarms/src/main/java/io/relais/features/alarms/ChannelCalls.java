@@ -31,7 +31,7 @@ record ChannelCalls(
         .get(
             "/api/v1/channels",
             Role.ADMINISTRATOR,
-            "List the channels for alarms, without their secrets")
+            "List notification channels, without their secrets")
         .requiresUnscopedKey()
         .givesPageOf(Channel.class)
         .of(NodeScope.leader(store))
@@ -42,7 +42,7 @@ record ChannelCalls(
         .takes(Channel.class)
         .does(this::put);
     operations
-        .delete(CHANNEL, Role.ADMINISTRATOR, "Delete a channel that no alarm names")
+        .delete(CHANNEL, Role.ADMINISTRATOR, "Delete a channel that no alarm uses")
         .requiresUnscopedKey()
         .does(this::delete);
     operations
@@ -77,7 +77,7 @@ record ChannelCalls(
     String name = call.path("name");
     if (notifier.named().contains(name)) {
       throw ApiException.conflict(
-          "An alarm of a data rule names the channel '" + name + "'; take it out there first");
+          "A data rule's alarm uses the channel '" + name + "'; remove it from that alarm first");
     }
     if (!channels.remove(name)) {
       throw ApiException.notFound("There is no channel '" + name + "'");

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread that may wait. Limits: [#CHANNELS_MAX].
 final class Channels {
   static final String LACKS_SECRET =
-      "The node lacks the key for the secret of this channel; enter it again";
+      "The node does not have the encryption key for this channel's secret; enter the secret again";
 
   static final int CHANNELS_MAX = 20;
   private static final int TEXT_MAX = 2_000;
@@ -137,17 +137,17 @@ final class Channels {
           check.require(
               to.matches("[\\w-]{1,64}"),
               "to",
-              "must be a topic of ntfy: up to 64 letters, digits, _ and -");
+              "must be an ntfy topic: up to 64 letters, digits, _ and -");
       case TELEGRAM ->
           check
               .require(
                   to.matches("-?\\d+|@\\w+"),
                   "to",
-                  "must be the ID of a chat, like 123456789 or @channel")
+                  "must be a chat ID, like 123456789 or @channel")
               .require(
                   secret.matches("\\d+:[\\w-]+"),
                   "secret",
-                  "must be the token of a bot, like 123456:ABC-DEF");
+                  "must be a bot token, like 123456:ABC-DEF");
       case EMAIL -> check.none("to", Mail.problemWith(to)).none("from", Mail.problemWith(from));
       case MQTT ->
           check.none(

@@ -44,7 +44,7 @@ final class ClusterWatch {
     alarms.keepOnly(NodeAlarm.NODE_GONE.kind, gone);
     for (String silent : gone) {
       alarms.see(
-          NodeAlarm.NODE_GONE.kind, silent, "%s does not answer the other nodes".formatted(silent));
+          NodeAlarm.NODE_GONE.kind, silent, "%s is not responding to the other nodes".formatted(silent));
     }
 
     Map<String, String> slow =
@@ -62,7 +62,8 @@ final class ClusterWatch {
         cluster,
         messages(
             cluster.differing(),
-            "the data of %s has differed from that of this node; if a majority agrees, the other node stops, and copies their data at its next start"));
+            "the data on %s has diverged from this node's data; if a majority agrees, the node outside"
+                + " that majority stops and copies the majority's data at its next start"));
 
     alarms.see(
         NodeAlarm.UPGRADE_PENDING.kind,
@@ -72,7 +73,8 @@ final class ClusterWatch {
         0,
         1,
         () ->
-            "all nodes run the new version; when you no longer need the way back, run `relais ctl cluster finalize` to switch on its new features");
+            "all nodes run the new version; when you no longer need to roll back, run `relais ctl"
+                + " cluster finalize` to enable its new features");
 
     boolean isCutOff = cluster.isCutOff() && !aside.containsKey(ownNode);
     alarms.see(
@@ -117,7 +119,7 @@ final class ClusterWatch {
         0,
         1,
         () ->
-            "what the API has set for all nodes does not fit the configuration of this one: "
+            "the cluster-wide settings made through the API are incompatible with this node's configuration: "
                 + rejectionReason);
     // A change takes a moment to reach all nodes, which is no reason for an alarm.
 
@@ -131,7 +133,7 @@ final class ClusterWatch {
         1,
         () ->
             unapplied
-                + "; a limit of the store changes when all nodes run and have the same value");
+                + "; a store limit changes only when all nodes are running and have the same value");
   }
 
   private static Map<String, String> messages(List<NodeProblem> problems, NodeProblem.Kind kind) {

@@ -47,7 +47,7 @@ record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents
               .require(
                   !KEPT.equals(given.url()) || documents.get(name) != null,
                   "url",
-                  "is not stored here; give it with from-file or from-env")
+                  "is not stored here; supply it with from-file or from-env")
               .throwIfAny();
           boolean keepsSecret = KEPT.equals(given.secret());
           Channel whole =
@@ -62,7 +62,7 @@ record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents
               .require(
                   !keepsSecret || hasSecret(whole),
                   "secret",
-                  "is not stored for this address; give it with from-file or from-env")
+                  "is not stored for this address; supply it with from-file or from-env")
               .throwIfAny();
           put(name, whole, changes);
         });

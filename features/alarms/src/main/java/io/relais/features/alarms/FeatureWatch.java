@@ -63,7 +63,7 @@ final class FeatureWatch {
     } catch (RuntimeException e) {
       if (errorLog.tryStart()) {
         LOG.error(
-            "The alarms {} stay as they are because of an internal error",
+            "The alarms {} were not updated because of an internal error",
             source.kinds().stream().map(AlarmKind::name).toList(),
             e);
       }

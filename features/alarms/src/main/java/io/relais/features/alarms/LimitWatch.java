@@ -51,11 +51,12 @@ final class LimitWatch {
             "limits.queue-messages",
             counts.applyAsLong(Counter.DROPPED_QUEUE_FULL)
                 + counts.applyAsLong(Counter.DROPPED_SLOW_CONSUMER),
-            "a full queue has dropped messages; find its client among the dropped messages, or raise this key and limits.queue-bytes"),
+            "a full queue has dropped messages; find its client among the dropped messages, or raise"
+                + " this setting and limits.queue-bytes"),
         new LimitCount(
             "limits.store-bytes",
             counts.applyAsLong(Counter.DROPPED_STORE_FULL),
-            "the full store has dropped messages"),
+            "messages were dropped, because the store is full"),
         new LimitCount(
             "limits.disk-reserve-bytes",
             counts.applyAsLong(Counter.DROPPED_DISK_FULL),
@@ -63,10 +64,10 @@ final class LimitWatch {
         new LimitCount(
             "not-recorded",
             counts.applyAsLong(Counter.DROPPED_NOT_RECORDED),
-            "messages of QoS 0 came faster than data rules can record them; use QoS 1, or narrow the rules"),
+            "QoS 0 messages arrived faster than data rules could record them; use QoS 1, or narrow the rules"),
         new LimitCount(
             "events",
             counts.applyAsLong(Counter.DROPPED_EVENTS),
-            "client events came faster than they can be published, and some were dropped"));
+            "client events occurred faster than they could be published, and some were dropped"));
   }
 }

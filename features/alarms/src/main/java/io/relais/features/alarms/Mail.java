@@ -50,7 +50,7 @@ final class Mail {
   private Mail() {}
 
   static @Nullable String problemWith(String addresses) {
-    String advice = "must be e-mail addresses like ann@example.com, with commas between them";
+    String advice = "must be e-mail addresses like ann@example.com, separated by commas";
     try {
       for (InternetAddress one : InternetAddress.parse(addresses)) {
         one.validate();
@@ -92,7 +92,7 @@ final class Mail {
       return null;
     } catch (MessagingException e) {
       if (isTaken) {
-        LOG.debug("{} has taken the e-mail, and closed the connection before QUIT", url, e);
+        LOG.debug("{} accepted the e-mail, and closed the connection before QUIT", url, e);
         return null;
       }
       if (e instanceof SendFailedException some
@@ -107,7 +107,7 @@ final class Mail {
       throw failure(
           e,
           url
-              + " did not take the e-mail: "
+              + " did not accept the e-mail: "
               + Toolkit.oneLine(secret.isEmpty() ? said : said.replace(secret, "(secret)")));
     }
   }
@@ -131,12 +131,12 @@ final class Mail {
     return switch (failure.getCause()) {
       case null -> String.valueOf(failure.getMessage());
       case SocketTimeoutException unused when !(failure instanceof MailConnectException) ->
-          "it did not answer within %d s, so the e-mail may still arrive"
+          "it did not respond within %d s, so the e-mail may still arrive"
               .formatted(timeout.toSeconds());
       case SSLException e
           when String.valueOf(e.getMessage()).contains("unrecognized SSL message") ->
-          "this port does not begin with TLS; write smtp://";
-      case SSLException e -> "TLS failed: " + e.getMessage() + "; a private authority needs ca";
+          "this port does not use implicit TLS; use smtp://";
+      case SSLException e -> "TLS failed: " + e.getMessage() + "; for a private CA, set ca";
       case SMTPAddressFailedException unused -> "it has refused " + replies(failure);
       case Throwable other -> failure.getMessage() + ": " + other.getMessage();
     };

@@ -190,7 +190,7 @@ final class NotificationQueue {
 
   private void onDropped(Waiting sentence, String why) {
     dropped.incrementAndGet();
-    LOG.warn("The channel {} misses '{}': {}", sentence.channel, sentence.text, why);
+    LOG.warn("The channel {} missed the notification '{}': {}", sentence.channel, sentence.text, why);
   }
 
   /// @param named the channels that alarms name, which may not exist
@@ -232,7 +232,7 @@ final class NotificationQueue {
       Waiting sentence = document.getValue();
       if (now - sentence.millis >= KEPT_MILLIS || !isWanted.test(sentence)) {
         documents.drop(document.getKey());
-        onDropped(sentence, "it is gone, or has failed for a week");
+        onDropped(sentence, "the channel no longer exists, or has been failing for a week");
       } else if (sentence.millis <= now) {
         byLine
             .computeIfAbsent(sentence.line(), unused -> new ArrayList<>())
@@ -253,7 +253,7 @@ final class NotificationQueue {
     Channel channel = line.channel;
     if (channel == null) {
       onAnswer(
-          line, attempt, new Answer.NoAnswer("an alarm names this channel, but it does not exist"));
+          line, attempt, new Answer.NoAnswer("an alarm uses this channel, but the channel does not exist"));
     } else {
       var answer = new FutureTask<>(() -> deliver(line, channel, attempt));
       threads.execute(answer);
@@ -285,7 +285,7 @@ final class NotificationQueue {
   private void onPartial(Item item, Notification.Partial partial) {
     Waiting sent = item.sentence();
     if (!partial.refused().isEmpty() || !store.hasFormat(FOURTH)) {
-      onDropped(sent, "others have got it, but " + partial.why());
+      onDropped(sent, "other recipients received it, but " + partial.why());
     }
     try {
       for (String address : store.hasFormat(FOURTH) ? partial.later() : List.<String>of()) {
@@ -294,7 +294,7 @@ final class NotificationQueue {
             new Waiting(sent.channel, sent.text, sent.millis, sent.title, sent.priority, address));
       }
     } catch (ApiException e) {
-      onDropped(sent, partial.why() + ", and it cannot wait: " + e.getMessage());
+      onDropped(sent, partial.why() + ", and the notification cannot be queued: " + e.getMessage());
     }
   }
 

@@ -105,7 +105,7 @@ final class Notifier implements Worker.Task {
     try {
       turn();
     } catch (ApiException | RejectedExecutionException e) {
-      LOG.debug("Notifications wait for the store: {}", e.getMessage());
+      LOG.debug("Notifications are waiting for the store: {}", e.getMessage());
     }
     return Worker.UNTIL_WOKEN;
   }

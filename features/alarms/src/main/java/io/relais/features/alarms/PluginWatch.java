@@ -41,8 +41,8 @@ final class PluginWatch {
     for (PluginGuard guard : plugins.guards().values()) {
       Meters meters = all.of("plugin", guard.name());
       meters.counter(
-          "failures", "Calls of a plugin that have thrown an exception", guard.failures());
-      meters.counter("timeouts", "Calls that a plugin has not answered in time", guard.timeouts());
+          "failures", "Plugin calls that threw an exception", guard.failures());
+      meters.counter("timeouts", "Plugin calls that timed out", guard.timeouts());
     }
   }
 
@@ -72,7 +72,7 @@ final class PluginWatch {
             .filter(other -> !other.getValue().equals(own))
             .map(
                 other ->
-                    "this node has the plugins %s, but %s has %s; give all nodes the same jars"
+                    "this node has the plugins %s, but %s has %s; install the same jars on all nodes"
                         .formatted(
                             own,
                             other.getKey(),

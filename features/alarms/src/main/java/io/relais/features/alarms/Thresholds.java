@@ -219,7 +219,7 @@ final class Thresholds {
         0,
         0,
         () ->
-            "the client %s has sent control characters in the topic %s or its properties, at which many subscribers fail; mend the client, delete its retained message, and set mqtt.control-characters: refuse"
+            "the client %s has sent control characters in the topic %s or its properties, which breaks many subscribers; fix the client, delete its retained message, and set mqtt.control-characters: refuse"
                 .formatted(quoted(requireNonNull(last).clientId()), quoted(last.topic())));
   }
 

@@ -49,7 +49,7 @@ record ConnectorCalls(
         .get(
             "/api/v1/sources",
             Role.VIEWER,
-            "List the sources in Kafka, RabbitMQ and Redis with their counters")
+            "List Kafka, RabbitMQ and Redis sources with their counters")
         .givesPageOf(ConnectorState.class)
         .of(NodeScope.leader(store))
         .handler(unused -> list(Connector.Kind.SOURCE, "telemetry.sources.", Map.of()));

@@ -47,19 +47,19 @@ final class ConnectorHealth {
     Meters meters = all.of(kind, status.id().name());
     meters.gauge("connected", "1 if the " + kind + " is connected", status.connected() ? 1 : 0);
     meters.counter(
-        "messages.received", "Messages that a " + kind + " has published here", status.received());
+        "messages.received", "Messages that a " + kind + " has published locally", status.received());
     meters.counter(
-        "messages.rejected", "Messages that a " + kind + " could not pass on", status.rejected());
+        "messages.rejected", "Messages that a " + kind + " could not forward", status.rejected());
     if (status.id().kind() == Connector.Kind.BRIDGE) {
       meters.counter(
           "messages.sent",
-          "Messages that a bridge has published at the other broker",
+          "Messages that a bridge has published to the remote broker",
           status.sent());
       KeptSession session = sessions.get(Broker.BRIDGE_PREFIX + status.id().name());
       if (session != null) {
         meters.gauge(
             "backlog.messages",
-            "Messages that wait for the other broker",
+            "Messages waiting to be sent to the remote broker",
             session.queuedMessages());
       }
     }

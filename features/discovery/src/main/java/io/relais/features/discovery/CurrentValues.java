@@ -92,7 +92,7 @@ final class CurrentValues {
     if (!source.isFollowed()) {
       throw new Unreadable(
           Unreadable.Reason.INVALID_TOPIC,
-          "Relais does not listen to a topic that has #, only wildcards, or a $ at its start.");
+          "Relais does not subscribe to a topic that contains #, has only wildcards, or starts with $.");
     }
     if (templates.size() + inputs.size() > PARSED_MAX) {
       templates.clear();
@@ -167,10 +167,10 @@ final class CurrentValues {
             requireNonNullElse(
                 problem,
                 text.isEmpty()
-                    ? "The device has not reported this value: the messages of its topic do not contain it."
+                    ? "The device has not reported this value: the messages on its topic do not contain it."
                     : "'"
                         + Entity.label(text)
-                        + "' is neither its payload for on, nor that for off.");
+                        + "' matches neither the on payload nor the off payload.");
       } catch (Unreadable e) {
         return new Reading(null, e.getMessage(), source.topic(), heard);
       }
@@ -235,12 +235,12 @@ final class CurrentValues {
                   UNKNOWN,
                   heard.millis(),
                   where
-                      + " says '"
+                      + " reports '"
                       + Entity.label(text.isEmpty() ? heard.text() : text)
                       + "', which means neither online nor offline.");
         }
       }
-      return new Verdict(UNKNOWN, 0, where + " has not said whether it is online.");
+      return new Verdict(UNKNOWN, 0, where + " has not reported whether the device is online.");
     } catch (Unreadable e) {
       return new Verdict(UNKNOWN, -1, where + " cannot be read. " + e.getMessage());
     }

@@ -83,7 +83,7 @@ final class DeviceChoices {
 
   private static String label(String field, String text) {
     if (!Entity.label(text).equals(text.strip())) {
-      throw ApiException.invalid(field, "must have up to 100 characters, in one line");
+      throw ApiException.invalid(field, "must be a single line of up to 100 characters");
     }
     return text.strip();
   }
@@ -106,7 +106,7 @@ final class DeviceChoices {
 
   void ignore(@Nullable List<String> patterns) {
     putList(
-        "patterns", patterns, one -> one.isBlank() ? "is empty; write one like Toyota-*" : null);
+        "patterns", patterns, one -> one.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
   }
 
   /// The filters below which values get a history by themselves.
@@ -134,7 +134,7 @@ final class DeviceChoices {
   private void putList(
       String name, @Nullable List<String> list, Function<String, @Nullable String> problem) {
     if (list == null || list.size() > LIST_MAX) {
-      throw ApiException.invalid(name, "must be a list of up to 200");
+      throw ApiException.invalid(name, "must be a list of up to 200 entries");
     }
     var check = new FieldCheck();
     for (int i = 0; i < list.size(); i++) {
@@ -142,7 +142,7 @@ final class DeviceChoices {
       check.none(
           name + "[" + i + "]",
           one == null || !Rule.isName(one)
-              ? "must have 1 to 200 characters, in one line"
+              ? "must be a single line of 1 to 200 characters"
               : problem.apply(one));
     }
     check.throwIfAny();

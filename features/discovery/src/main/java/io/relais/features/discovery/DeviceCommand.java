@@ -32,7 +32,7 @@ record DeviceCommand(Action action, String topic, String template, int qos, bool
         || !Topics.isPortable(topic)) {
       throw new Unreadable(
           Unreadable.Reason.INVALID_TOPIC,
-          "Its command topic must not begin with $, or have +, # or control characters.");
+          "The command topic must not begin with $, or contain +, # or control characters.");
     }
     try {
       return new DeviceControl.Sent(
@@ -43,7 +43,7 @@ record DeviceCommand(Action action, String topic, String template, int qos, bool
           retain);
     } catch (TemplateException e) {
       throw new Unreadable(
-          Unreadable.Reason.EXPRESSION, "The template of its command " + e.getMessage() + ".");
+          Unreadable.Reason.EXPRESSION, "The command template " + e.getMessage() + ".");
     }
   }
 }

@@ -81,7 +81,7 @@ final class DeviceControls {
             .orElseThrow(
                 () ->
                     ApiException.invalid(
-                        "entity", "must be the id of a value of this device that has a control"));
+                        "entity", "must be the ID of a controllable value of this device"));
     List<DeviceCommand> commands =
         entity.commands().stream().filter(one -> one.action() == request.action()).toList();
     int level = requireNonNullElse(request.level(), -1);
@@ -100,7 +100,7 @@ final class DeviceControls {
                 ? level >= least && level <= 100
                 : request.level() == null,
             "level",
-            "must be " + least + " to 100 with the action level, and missing otherwise")
+            "must be " + least + " to 100 for the level action, and omitted otherwise")
         .throwIfAny();
     try {
       DeviceControl control = of(device, entity);

@@ -224,6 +224,6 @@ final class DeviceHistory implements Worker.Task {
         new LimitCount(
             "discovery/history",
             failures.get(),
-            requireNonNullElse(problem, "the history of a discovered device could not begin")));
+            requireNonNullElse(problem, "could not start recording the history of a discovered device")));
   }
 }

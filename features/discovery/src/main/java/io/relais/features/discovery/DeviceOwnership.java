@@ -58,7 +58,7 @@ final class DeviceOwnership implements Worker.Task {
       }
       return isWaiting ? PAUSE : Worker.UNTIL_WOKEN;
     } catch (ApiException | RejectedExecutionException e) {
-      LOG.debug("The alarms and tags of devices wait for the store: {}", e.getMessage());
+      LOG.debug("Device alarms and tags are waiting for the store: {}", e.getMessage());
       return PAUSE;
     }
   }

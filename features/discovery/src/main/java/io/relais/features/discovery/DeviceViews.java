@@ -99,7 +99,8 @@ record DeviceViews(
       if (!lost.isEmpty()) {
         status = status.isTrouble() ? status : ValueStatus.MISSING;
         problem =
-            "It no longer announces values that have a history. Check its sensors, or delete these fields from its data rule: "
+            "The device no longer announces some recorded values. Check its sensors, or delete these"
+                + " fields from its data rule: "
                 + String.join(", ", lost);
       }
       String name = choices.name(device);

@@ -218,7 +218,7 @@ final class Discovery implements Worker.Task {
       saved.save(this::isWanted, false);
       return true;
     } catch (ApiException | RejectedExecutionException e) {
-      LOG.debug("Discovery waits for the store: {}", e.getMessage());
+      LOG.debug("Discovery is waiting for the store: {}", e.getMessage());
     }
     return false;
   }
@@ -411,7 +411,8 @@ final class Discovery implements Worker.Task {
         new LimitCount(
             "admin.discovery",
             leftOut.get(),
-            "there is no room for further discovered devices or their values; a device can have 200. Ignore or remove strangers under Devices, Clean up"));
+            "there is no room for more discovered devices or values; a device can have up to 200 values."
+                + " Ignore or remove unwanted devices under Devices, Clean up"));
   }
 
   /// Whether the inventory has the devices that were announced before this node started.

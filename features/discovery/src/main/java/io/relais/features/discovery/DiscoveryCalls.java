@@ -28,7 +28,7 @@ final class DiscoveryCalls {
   private static final String PROBLEMS = "/api/v1/discovery/problems";
 
   private static final String STRANGERS =
-      "Only those that nobody uses, and whose name, model or ID fits this pattern, like Toyota-*";
+      "Only unused devices whose name, model or ID matches this pattern, like Toyota-*";
 
   private final DiscoveredDevices devices;
   private final DeviceViews views;
@@ -59,18 +59,18 @@ final class DiscoveryCalls {
         .get(
             DEVICES,
             Role.VIEWER,
-            "List the devices that Home Assistant's discovery, Tasmota and Homie announce")
+            "List devices announced through Home Assistant discovery, Tasmota and Homie")
         .query(
             "filter",
             String.class,
             "Only names, models and rooms that contain this text, ignoring case")
-        .query("ghosts", boolean.class, "Only those that have long been silent")
+        .query("ghosts", boolean.class, "Only devices that have been silent for a long time")
         .query("strangers", String.class, STRANGERS)
-        .query("visible", boolean.class, "Without those that a person has hidden")
+        .query("visible", boolean.class, "Exclude hidden devices")
         .query(
             "order",
             String.class,
-            "name, which is the default, or trouble: what needs a person comes first, then room by room")
+            "name (default), or trouble: devices that need attention first, then by room")
         .givesPageOf(DiscoveredDevice.class)
         .handler(this::list);
     operations
@@ -81,33 +81,37 @@ final class DiscoveryCalls {
         .delete(
             DEVICES + "/{device}",
             Role.OPERATOR,
-            "Delete the discovery messages of a device and end its alarms; Home Assistant forgets it too")
+            "Delete a device's discovery messages and clear its alarms; this also removes it from Home"
+                + " Assistant")
         .query(
-            "tiles", boolean.class, "Also remove its tiles from boards. A key must have no scopes")
+            "tiles", boolean.class, "Also remove its tiles from boards. API keys must be unscoped")
         .query(
             "rules",
             boolean.class,
-            "Also delete its data rules and alarm definitions, but not its history. Needs the administrator role, and a key must have no scopes")
+            "Also delete its data rules and alarm definitions, but not its history. Needs the"
+                + " administrator role, and API keys must be unscoped")
         .does(this::remove);
     operations
         .get(
             DEVICES + "/{device}/belongings",
             Role.OPERATOR,
-            "List the tiles, data rules and alarms of a device; a key also needs the scopes boards:read and rules:read")
+            "List the tiles, data rules and alarms of a device; an API key also needs the boards:read"
+                + " and rules:read scopes")
         .gives(DeviceBelongings.class)
         .handler(this::belongings);
     operations
         .get(
             "/api/v1/discovery/leftovers",
             Role.OPERATOR,
-            "List removed devices that still have tiles, data rules or alarms; a key also needs the scopes boards:read and rules:read")
+            "List removed devices that still have tiles, data rules or alarms; an API key also needs the"
+                + " boards:read and rules:read scopes")
         .givesPageOf(DeviceBelongings.class)
         .handler(this::leftovers);
     operations
         .post(
             DEVICES + "/{device}/history",
             Role.ADMINISTRATOR,
-            "Add the data rules that keep the history of a device")
+            "Add data rules that record a device's history")
         .query("sink", String[].class, "Also send its values to this sink. Repeatable")
         .requiresUnscopedKey()
         .gives(DiscoveredDevice.class)
@@ -118,7 +122,7 @@ final class DiscoveryCalls {
         .handler(unused -> devices.problems());
     operations
         .delete(PROBLEMS, Role.OPERATOR, "Delete an invalid discovery message")
-        .query("topic", String.class, "Its topic")
+        .query("topic", String.class, "The topic of the discovery message")
         .does(this::removeInvalid);
     addChoices(operations);
   }
@@ -128,7 +132,7 @@ final class DiscoveryCalls {
         .patch(
             DEVICES + "/{device}",
             Role.OPERATOR,
-            "Rename or hide a discovered device, or put it into a room; its tiles follow")
+            "Rename or hide a discovered device, or assign it to a room; its tiles are updated too")
         .takes(DeviceChange.class)
         .gives(DiscoveredDevice.class)
         .handler(this::change);
@@ -136,34 +140,34 @@ final class DiscoveryCalls {
         .post(
             DEVICES + "/{device}/commands",
             Role.OPERATOR,
-            "Switch, press, dim or move; a key also needs the scope publish:write")
+            "Send a switch, press, dim or move command; an API key also needs the publish:write scope")
         .takes(DeviceControl.Request.class)
         .givesArrayOf(DeviceControl.Sent.class)
         .handler(this::command);
     operations
-        .delete(DEVICES, Role.OPERATOR, "Delete the discovery messages of many devices")
+        .delete(DEVICES, Role.OPERATOR, "Delete the discovery messages of multiple devices")
         .query("strangers", String.class, STRANGERS + ". Required")
         .requires("strangers")
-        .query("ghosts", boolean.class, "Only those that have long been silent")
+        .query("ghosts", boolean.class, "Only devices that have been silent for a long time")
         .gives(DiscoverySettings.Removed.class)
         .handler(this::removeMany);
     operations
         .get(
             "/api/v1/discovery/settings",
             Role.VIEWER,
-            "Show which devices are ignored, and which get a history by themselves")
+            "Show which devices are ignored, and which are recorded automatically")
         .gives(DiscoverySettings.class)
         .handler(unused -> settings());
     operations
         .put(
-            "/api/v1/discovery/ignored", Role.OPERATOR, "Set the patterns of the devices to ignore")
+            "/api/v1/discovery/ignored", Role.OPERATOR, "Set the patterns for devices to ignore")
         .takes(DiscoverySettings.Ignored.class)
         .does(this::ignore);
     operations
         .put(
             "/api/v1/discovery/history",
             Role.ADMINISTRATOR,
-            "Record all devices below some topic filters, including future devices")
+            "Record all devices under the given topic filters, including future devices")
         .requiresUnscopedKey()
         .takes(DiscoverySettings.Recorded.class)
         .does(this::keepAll);
@@ -317,7 +321,7 @@ final class DiscoveryCalls {
     String pattern = requireNonNullElse(call.query("strangers"), "");
     if (pattern.isBlank()) {
       throw ApiException.invalid(
-          "strangers", "is missing; write a pattern like Toyota-*, or * for all that nobody uses");
+          "strangers", "is missing; write a pattern like Toyota-*, or * for all unused devices");
     }
     List<DeviceAnnouncement> chosen =
         List.copyOf(devices.all(chosen(call), DiscoveredDevices.Order.NAME).values());

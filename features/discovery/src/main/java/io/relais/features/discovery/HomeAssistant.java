@@ -33,7 +33,7 @@ final class HomeAssistant {
     }
     Config.require(
         config.get("device") != null && config.get("components") != null,
-        "It needs device and components");
+        "The message needs device and components");
     List<DeviceAnnouncement> parts = new ArrayList<>();
     config
         .members("components")
@@ -60,7 +60,7 @@ final class HomeAssistant {
             ? device.list("connections").stream().map(one -> one.text("1")).findFirst().orElse("")
             : String.valueOf(device.list("identifiers").getFirst().tree());
     Config.require(
-        device.tree() == null || !id.isEmpty(), "Its device needs identifiers or connections");
+        device.tree() == null || !id.isEmpty(), "The device needs identifiers or connections");
     Config.require(
         !platform.endsWith("sensor") || config.get("state_topic") != null,
         "A sensor needs a state_topic");
@@ -97,7 +97,7 @@ final class HomeAssistant {
                 .toList()
             : List.of(signal(config, "availability_topic", "availability_template"));
     Config.require(
-        signals.size() <= Liveness.SIGNALS_MAX, "It has more than 16 availability topics");
+        signals.size() <= Liveness.SIGNALS_MAX, "The message has more than 16 availability topics");
     Liveness.Mode mode =
         switch (config.text("availability_mode")) {
           case "all" -> Liveness.Mode.ALL;

@@ -77,7 +77,7 @@ final class Tasmota {
     Config config = Config.of(payloads.getOrDefault(topic, ""));
     Config.require(
         Stream.of("t", "ft").allMatch(key -> config.text(key).matches(".{1,200}")),
-        "It needs the topic t and the full topic ft");
+        "The message needs the topic t and the full topic ft");
     var device =
         new Tasmota(
             config, base + "/sensors", Config.of(payloads.getOrDefault(base + "/sensors", "{}")));

@@ -20,7 +20,8 @@ record ValueSource(String topic, String template, String announcedTopic) {
       throw new IllegalArgumentException(
           "'"
               + Texts.cut(topic, 80)
-              + "' is no topic of up to 512 characters in which + and # fill a level, and # only the last");
+              + "' is not a valid topic: it can have up to 512 characters, + and # must fill a whole"
+                  + " level, and # must come last");
     }
     template =
         template.isBlank() ? "{{ value }}" : Texts.cut(template.strip(), Template.CHARS_MAX + 1);

@@ -63,7 +63,7 @@ final class Announcer implements Worker.Task {
     } catch (IOException | ApiException e) {
       if (!Objects.equals(problem, e.getMessage())) {
         LOG.warn(
-            "Home Assistant and its apps cannot find Relais by themselves: {}", e.getMessage());
+            "Home Assistant and its apps cannot discover Relais automatically: {}", e.getMessage());
       }
       problem = e.getMessage();
       return BACKOFF.limit(++failures);
@@ -81,7 +81,7 @@ final class Announcer implements Worker.Task {
       require("DELETE", SERVICE, null);
     } else if (known.has("host")) {
       throw new IOException(
-          "%s provides MQTT already; uninstall that app".formatted(known.path("host").asString()));
+          "%s already provides MQTT; uninstall that app".formatted(known.path("host").asString()));
     }
     require("POST", SERVICE, own);
   }
@@ -91,7 +91,7 @@ final class Announcer implements Worker.Task {
     JsonNode answer = supervisor.call(method, path, body);
     if (!answer.path("result").asString("").equals("ok")) {
       // Its message may quote the password.
-      throw new IOException("the Supervisor refuses %s %s; see its log".formatted(method, path));
+      throw new IOException("the Supervisor refused %s %s; see its log".formatted(method, path));
     }
   }
 }

@@ -43,7 +43,7 @@ public final class HomeAssistantFeature implements Feature {
     @Override
     public List<Extension> extensions() {
       return List.of(
-          new Extension(AppKeys.SECTION, "What the app for Home Assistant sets", AppKeys.class));
+          new Extension(AppKeys.SECTION, "Settings managed by the Home Assistant app", AppKeys.class));
     }
   }
 

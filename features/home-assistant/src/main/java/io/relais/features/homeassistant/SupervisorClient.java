@@ -43,7 +43,7 @@ record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
       return Json.MAPPER.readTree(answer.body());
     } catch (JacksonException e) {
       throw new IOException(
-          "the Supervisor answers %s %s with status %d"
+          "the Supervisor responded to %s %s with status %d"
               .formatted(method, path, answer.statusCode()),
           e);
     }

@@ -44,13 +44,13 @@ public final class RebalanceFeature implements Feature {
   private void addTo(Operations operations) {
     NodeScope leader = NodeScope.leader(context.broker().store());
     operations
-        .post(PATH, Role.ADMINISTRATOR, "Begin to move clients to the nodes that have fewer")
-        .query("perSecond", int.class, "How many clients to move, 1 to 10000. Default: 100")
+        .post(PATH, Role.ADMINISTRATOR, "Start moving clients to nodes with fewer clients")
+        .query("perSecond", int.class, "Clients to move per second, 1 to 10000. Default: 100")
         .gives(Rebalance.class)
         .of(leader)
         .handler(this::begin);
     operations
-        .get(PATH, Role.VIEWER, "Show how far the clients have been moved")
+        .get(PATH, Role.VIEWER, "Show rebalancing progress")
         .gives(Rebalance.class)
         .of(leader)
         .handler(unused -> status());
@@ -63,7 +63,7 @@ public final class RebalanceFeature implements Feature {
       throw ApiException.conflict("This is a single node. To form a cluster, set cluster.members");
     }
     if (status().running()) {
-      throw ApiException.conflict("Clients are being moved already; wait for that, or stop it");
+      throw ApiException.conflict("Rebalancing is already running; wait for it to finish, or stop it");
     }
     if (nodes.loads().size() < 2) {
       throw ApiException.conflict("Fewer than two nodes of this version are ready");

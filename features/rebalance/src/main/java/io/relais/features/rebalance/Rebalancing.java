@@ -117,10 +117,11 @@ final class Rebalancing {
     }
     if (arrivals(loads) * 100 < lackedBefore * GAIN_PERCENT_MIN) {
       throw new IOException(
-          "the clients do not arrive at the emptier nodes; give them a load balancer, or all addresses");
+          "the clients are not reconnecting to the less loaded nodes; use a load balancer, or give the"
+              + " clients all node addresses");
     }
     if (++rounds > ROUNDS_MAX) {
-      throw new IOException("the nodes are not even after " + ROUNDS_MAX + " rounds");
+      throw new IOException("the nodes are not balanced after " + ROUNDS_MAX + " rounds");
     }
     lackedBefore = lacks.getSum();
     receivers = loads.stream().filter(one -> one.clients < share).toList();
@@ -180,7 +181,7 @@ final class Rebalancing {
     if (isRunning) {
       lost = missing.size();
       stop(
-          "%d of %d moved clients have not connected again (%s%s); check that they reconnect automatically"
+          "%d of %d moved clients have not reconnected (%s%s); check that they reconnect automatically"
               .formatted(
                   missing.size(),
                   sent,
@@ -197,7 +198,7 @@ final class Rebalancing {
       LOG.info(
           "Rebalancing has ended after {} clients: {}",
           sent,
-          requireNonNullElse(why, "the nodes are even"));
+          requireNonNullElse(why, "the nodes are balanced"));
     }
   }
 

@@ -50,8 +50,8 @@ final class HttpTransport implements Transport, AutoCloseable {
     } catch (IOException e) {
       String advice =
           e.getCause() instanceof SSLException
-              ? "; a private authority needs admin.oidc.ca"
-              : "; if it has another address from here, set admin.oidc.internal-url";
+              ? "; for a private CA, set admin.oidc.ca"
+              : "; if this node reaches it at a different address, set admin.oidc.internal-url";
       throw ApiException.unavailable(
           "Cannot reach the provider at %s: %s%s"
               .formatted(WebService.shown(request.url()), e.getMessage(), advice));

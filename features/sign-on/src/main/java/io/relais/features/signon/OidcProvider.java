@@ -104,7 +104,7 @@ final class OidcProvider {
       try {
         refusesGroups = endpoints.redirectOf(url + "&prompt=none").contains("error=invalid_scope");
       } catch (ApiException e) {
-        LOG.debug("Cannot find out whether the scope groups is allowed: {}", e.getMessage());
+        LOG.debug("Cannot determine whether the groups scope is allowed: {}", e.getMessage());
       }
     }
     return !refusesGroups;
@@ -172,7 +172,7 @@ final class OidcProvider {
     try {
       return new Tokens(access, null, hasGroups(userInfo(subject, access)));
     } catch (ApiException e) {
-      LOG.debug("UserInfo says nothing about {}: {}", subject, e.getMessage());
+      LOG.debug("UserInfo returned nothing for {}: {}", subject, e.getMessage());
       return e instanceof ProviderEndpoints.Revoked ? null : new Tokens(access, null, true);
     }
   }
@@ -218,7 +218,7 @@ final class OidcProvider {
         if (!hasGroups(claims)) {
           throw e;
         }
-        LOG.debug("UserInfo gives no name for {}: {}", subject, e.getMessage());
+        LOG.debug("UserInfo returned no name for {}: {}", subject, e.getMessage());
       }
     }
     if (!hasGroups(claims)) {
@@ -257,7 +257,7 @@ final class OidcProvider {
 
   private static Map<String, Object> about(String subject, Map<String, Object> claims) {
     if (!subject.equals(claims.get("sub"))) {
-      throw ApiException.unauthorized("The provider's answer is about another person");
+      throw ApiException.unauthorized("The provider's response is for a different user");
     }
     return claims;
   }

@@ -60,13 +60,13 @@ final class ProviderEndpoints {
     String own = String.valueOf(fields.get("issuer")).replaceFirst("/$", "");
     if (!issuer.equals(own)) {
       throw ApiException.unavailable(
-          "The provider calls itself %s, but admin.oidc.issuer is %s; %s"
+          "The provider reports its issuer as %s, but admin.oidc.issuer is %s; %s"
               .formatted(
                   own,
                   settings.issuer(),
                   own.equals(internal)
-                      ? "tell the provider its public address, as with KC_HOSTNAME for Keycloak"
-                      : "write its name there, and an inner address into admin.oidc.internal-url"));
+                      ? "configure the provider's public address, for example with KC_HOSTNAME for Keycloak"
+                      : "use the reported issuer there, and put any internal address in admin.oidc.internal-url"));
     }
     discovered = new Discovered(fields, clock.nanos());
     return fields;
@@ -114,7 +114,8 @@ final class ProviderEndpoints {
     if (List.of(400, 401, 403, 404).contains(answer.status())
         && String.valueOf(request.authorization()).startsWith("Bearer ")) {
       throw new Revoked(
-          "The provider's UserInfo refuses the access token. If that has expired, add offline_access to admin.oidc.scopes");
+          "The provider's UserInfo endpoint rejected the access token. If the token has expired, add"
+              + " offline_access to admin.oidc.scopes");
     }
     Map<String, Object> fields;
     try {
@@ -136,7 +137,7 @@ final class ProviderEndpoints {
     }
     if (fields == null || answer.status() != 200) {
       throw ApiException.unavailable(
-          "%s does not answer like a provider of OpenID Connect (status %d); check admin.oidc.issuer"
+          "%s does not respond like an OpenID Connect provider (status %d); check admin.oidc.issuer"
               .formatted(WebService.shown(request.url()), answer.status()));
     }
     return fields;
@@ -151,12 +152,12 @@ final class ProviderEndpoints {
               case "invalid_client", "unauthorized_client" ->
                   "check admin.oidc.client-id and client-secret, and that the client may use the authorization code flow";
               case "invalid_scope" ->
-                  "list in admin.oidc.scopes only those that the client has at the provider";
+                  "limit admin.oidc.scopes to the scopes that the provider allows for this client";
               case "unsupported_response_type" -> "let the client use the authorization code flow";
               case "access_denied" ->
-                  "the person has cancelled, or must be assigned to the client there";
-              case "invalid_grant" -> "the code or the session there has ended, so sign in again";
-              default -> "try again, or see its log";
+                  "the user cancelled, or must be assigned to the client at the provider";
+              case "invalid_grant" -> "the code or the provider session is no longer valid, so sign in again";
+              default -> "try again, or see the provider's log";
             });
   }
 }

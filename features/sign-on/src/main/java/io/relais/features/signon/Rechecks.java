@@ -51,7 +51,7 @@ final class Rechecks implements Worker.Task {
       } catch (ApiException e) {
         if (warnings.tryStart()) {
           LOG.warn(
-              "Cannot check the sessions of single sign-on, so they stop working after {} minutes: {}",
+              "Cannot check single sign-on sessions, so they will stop working after {} minutes: {}",
               SignOnSessions.OUTAGE_MAX.toMinutes(),
               e.getMessage());
         }
@@ -78,7 +78,7 @@ final class Rechecks implements Worker.Task {
       throws InterruptedException {
     if (SecretFields.isMissing(grant.tokens().access())
         || SecretFields.isMissing(grant.tokens().refresh())) {
-      return "The key for its token is missing";
+      return "The encryption key for its token is missing";
     }
     Map<String, Object> claims;
     try {
@@ -89,7 +89,7 @@ final class Rechecks implements Worker.Task {
     }
     List<String> groups = claims == null ? grant.groups() : all.groupsWithRole(claims);
     if (groups.isEmpty()) {
-      return "The provider names no group with a role any more";
+      return "The provider no longer lists any group that has a role";
     }
     all.grants.put(
         id,

@@ -91,17 +91,17 @@ public final class SignOnFeature implements Feature, SessionProvider {
 
   private void addTo(Operations operations) {
     operations
-        .open("POST", "/api/v1/session/sso/start", "Begin to sign in with OpenID Connect")
-        .query("again", boolean.class, "Let the provider ask who you are, even if it knows")
+        .open("POST", "/api/v1/session/sso/start", "Start signing in with OpenID Connect")
+        .query("again", boolean.class, "Make the provider prompt you, even if you are already signed in there")
         .gives(SingleSignOnStart.class)
         .changes(Operation.Change.NONE)
         .handler(call -> ask(call, with -> with.provider.start(call.flag("again"))));
     operations
-        .open("POST", "/api/v1/session/sso", "Sign in with the code of the provider")
+        .open("POST", "/api/v1/session/sso", "Sign in with the provider's authorization code")
         .query(
             "error",
             String.class,
-            "What the provider has sent in place of a code. The answer and the log name the cure")
+            "The error that the provider sent instead of a code. The response and the log explain how to fix it")
         .takes(SingleSignOnCode.class)
         .gives(Session.class)
         .changes(Operation.Change.SHARED)

@@ -91,9 +91,9 @@ final class SignOnSessions {
     if (role == null) {
       String why =
           groups.isEmpty()
-              ? "%s has no role, because the provider names no group in the claim '%s'. Join a group, or check admin.oidc.groups-claim and scopes. Keycloak needs a mapper of the type Group Membership"
+              ? "%s has no role, because the provider lists no group in the claim '%s'. Join a group, or check admin.oidc.groups-claim and scopes. Keycloak needs a Group Membership mapper"
                   .formatted(name, settings.groupsClaim())
-              : "%s has no role, because admin.oidc names none of the groups %s"
+              : "%s has no role, because admin.oidc lists none of the groups %s"
                   .formatted(
                       name, String.join(", ", groups.stream().limit(GROUPS_SHOWN_MAX).toList()));
       int more = groups.size() - GROUPS_SHOWN_MAX;
@@ -142,7 +142,7 @@ final class SignOnSessions {
       }
     }
     throw ApiException.forbidden(
-        "The provider has sent no name of up to %d characters".formatted(NAME_CHARS_MAX));
+        "The name from the provider is missing or longer than %d characters".formatted(NAME_CHARS_MAX));
   }
 
   private static boolean isUnverified(OidcConfiguration settings, Map<String, Object> claims) {

@@ -36,7 +36,8 @@ record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
       return verify(token, clientId, nonce == null ? expected : expected.claim("nonce", nonce));
     } catch (ParseException unused) { // its message may quote the token
       throw ApiException.unauthorized(
-          "The provider has sent no signed ID token, or no keys for it; let it sign with RS256, without encryption");
+          "The provider sent no signed ID token, or no keys to verify it; configure the provider to sign"
+              + " with RS256, without encryption");
     } catch (BadJOSEException | JOSEException e) {
       throw ApiException.unauthorized(
           "The provider's ID token is not valid: "
@@ -51,7 +52,7 @@ record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
       return verify(
           token, null, new JWTClaimsSet.Builder().subject(subject).claim("azp", clientId));
     } catch (ParseException | BadJOSEException | JOSEException e) {
-      LOG.debug("The access token gives no claims: {}", e.getClass().getSimpleName());
+      LOG.debug("Cannot read claims from the access token: {}", e.getClass().getSimpleName());
       return Map.of();
     }
   }

@@ -104,18 +104,18 @@ final class BoardCalls {
         .post(
             BOARD + "/link",
             Role.ADMINISTRATOR,
-            "Make a read-only link to a board; an earlier one ends")
+            "Create a read-only link to a board, revoking any previous link")
         .requiresUnscopedKey()
         .gives(Board.Link.class)
         .creates()
         .handler(this::share);
     operations
-        .delete(BOARD + "/link", Role.ADMINISTRATOR, "End the read-only link to a board")
+        .delete(BOARD + "/link", Role.ADMINISTRATOR, "Revoke the read-only link to a board")
         .requiresUnscopedKey()
         .does(this::unshare);
     operations
         .open(
-            "GET", "/api/v1/wall", "Show the board whose link has the bearer token of this request")
+            "GET", "/api/v1/wall", "Show a shared board, using its link's token as the bearer token")
         .query("curves", boolean.class, CURVES_IS)
         .gives(BoardValues.class)
         .handler(this::wall);
@@ -188,7 +188,7 @@ final class BoardCalls {
         .require(
             !isCompact || (tile.device() != null && tile.kind() == Board.Kind.VALUE),
             at + "size",
-            "can be compact only for a value of a device")
+            "can be compact only for a device value")
         .require(
             !isCompact || store.hasFormat(ClusterFormats.FIFTH),
             at + "size",
@@ -208,7 +208,7 @@ final class BoardCalls {
                 ? tile.entity() == null
                 : tile.entity() != null && tile.device().length() + tile.entity().length() <= 2_000,
             at + "entity",
-            "must be the ID of a value of the device, and needs that device")
+            "must be the ID of one of the device's values, and must be set together with device")
         .require(
             requireNonNullElse(tile.staleSeconds(), 1L) > 0
                 && requireNonNullElse(tile.staleSeconds(), 1L) < 1L << 32,
@@ -219,7 +219,7 @@ final class BoardCalls {
                 || Stream.of(tile.size(), tile.room(), tile.device(), tile.staleSeconds())
                     .allMatch(Objects::isNull),
             at + "device",
-            "cannot be set, nor size, room or staleSeconds: " + Store.NOT_FINALIZED);
+            "cannot be set, and neither can size, room or staleSeconds: " + Store.NOT_FINALIZED);
     Optional.ofNullable(tile.unit()).ifPresent(unit -> text(check, at + "unit", unit));
     list(
         check,
@@ -250,7 +250,7 @@ final class BoardCalls {
     check.require(
         text != null && !text.isBlank() && Rule.isName(text),
         field,
-        "must have 1 to 200 characters, in one line");
+        "must be a single line of 1 to 200 characters");
   }
 
   private static <T> void list(

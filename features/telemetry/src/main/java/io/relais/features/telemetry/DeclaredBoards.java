@@ -75,7 +75,7 @@ record DeclaredBoards(
     }
     Declarable.requireAtMost(BoardCalls.BOARDS_MAX, boards.ids(), wanted.keySet(), removed);
     new FieldCheck()
-        .require(starts.size() < 2, "", "can have only one start, but has " + starts)
+        .require(starts.size() < 2, "", "can have only one start board, but has " + starts)
         .throwIfAny();
     String start = starts.stream().findFirst().orElse(null);
     if (start == null ? noStarts.stream().anyMatch(this::isStart) : !isStart(start)) {

@@ -68,7 +68,7 @@ final class DeviceRuleStore {
   void put(String name, JsonNode setting) {
     if (!documents.ids().contains(name) && documents.size() >= RULES_MAX) {
       throw ApiException.conflict(
-          "There are already 5,000 rules of devices; delete one, or write a rule for many devices");
+          "There are already 5,000 device rules; delete one, or write a rule that covers multiple devices");
     }
     documents.put(name, setting);
   }

@@ -51,10 +51,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 /// answers.
 final class HistoryCalls {
   static final String TAG_IS =
-      "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of one";
+      "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of the"
+          + " same tag";
   private static final String FORMAT_IS = "`csv` (default) or `parquet`";
   private static final String RAW_IS =
-      "Whether CSV has texts as they are, even those that a spreadsheet runs as formulas";
+      "Whether CSV contains strings unchanged, even if a spreadsheet would run them as formulas";
 
   private static final Pattern CALENDAR_STEP = Pattern.compile("(\\d{1,2})(mo|y)");
 
@@ -97,7 +98,7 @@ final class HistoryCalls {
             operations.get(
                 "/api/v1/history/export",
                 Role.VIEWER,
-                "Download the values of a field, or without a field all points"))
+                "Download the values of a field, or all points if no field is given"))
         .query("format", String.class, FORMAT_IS)
         .query("raw", boolean.class, RAW_IS)
         .query(
@@ -148,18 +149,21 @@ final class HistoryCalls {
         .query(
             "from",
             String.class,
-            "Like `-1h` (default), `2027-01-31T12:00:00Z`, or milliseconds since 1970")
-        .query("to", String.class, "The same; default `now`")
+            "Start time, like `-1h` (default), `2027-01-31T12:00:00Z`, or milliseconds since 1970")
+        .query("to", String.class, "End time, in the same format as `from`; default `now`")
         .query(
             "aggregate",
             String.class,
-            "`mean` (default), `time-weighted-mean`, `min`, `max`, `last`, `count`, `sum`, `increase` for a counter, `p1` to `p99`, `changes` for the changes of a state (not in exports), or `none` for raw points")
+            "`mean` (default), `time-weighted-mean`, `min`, `max`, `last`, `count`, `sum`, `increase`"
+                + " for a counter, `p1` to `p99`, `changes` for state changes (not in exports), or `none` for"
+                + " raw points")
         .query(
             "step",
             String.class,
-            "Like `10s`, or `1mo` and `1y` for calendar months and years; by default, about 600 points")
+            "Aggregation interval, like `10s`, or `1mo` and `1y` for calendar months and years; the"
+                + " default gives about 600 points")
         .query(
-            "timeZone", String.class, "Like `Europe/Paris`: dates and steps begin at its midnight")
+            "timeZone", String.class, "Time zone, like `Europe/Paris`; dates and steps begin at midnight in this zone")
         .query(
             "previous",
             boolean.class,
@@ -172,7 +176,7 @@ final class HistoryCalls {
     } catch (QueryFailure e) {
       throw ApiException.badRequest(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      throw ApiException.unavailable("The history cannot answer: " + e.getMessage());
+      throw ApiException.unavailable("The history is unavailable: " + e.getMessage());
     }
   }
 
@@ -317,7 +321,7 @@ final class HistoryCalls {
             Times.instant("from", call.query("from"), now.minus(Duration.ofHours(1)), now, check));
     long below =
         millis(call.query("to"), zone, Times.instant("to", call.query("to"), now, now, check));
-    check.require(from < below, "from", "must be earlier than to");
+    check.require(from < below, "from", "must be earlier than 'to'");
     String aggregate =
         Objects.requireNonNullElse(call.query("aggregate"), field == null ? "none" : "mean");
     check.require(
@@ -331,7 +335,7 @@ final class HistoryCalls {
     check.require(
         !previous || (field != null && !aggregate.matches("count|sum|increase")),
         "previous",
-        "needs a field, and another aggregate than count, sum or increase");
+        "needs a field, and an aggregate other than count, sum or increase");
     String given = call.query("step");
     long step = given == null ? Query.stepFor(below - from) : stepMillis(given);
     check.require(step > 0, "step", "is '" + given + "'; write it like 10s, 5m, 1h, 1mo or 1y");

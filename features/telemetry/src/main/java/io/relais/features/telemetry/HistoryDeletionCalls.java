@@ -54,11 +54,11 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
         .query("field", String.class, "Only the values of this field; default: all fields")
         .query("tag", String[].class, HistoryCalls.TAG_IS)
         .query(
-            "from", String.class, "Like `-1h`, `2027-01-31T12:00:00Z`, or milliseconds since 1970")
+            "from", String.class, "Start time, like `-1h`, `2027-01-31T12:00:00Z`, or milliseconds since 1970")
         .requires("from")
-        .query("to", String.class, "The first time that stays, written like `from`, or `now`")
+        .query("to", String.class, "End time (exclusive), in the same format as `from`, or `now`")
         .requires("to")
-        .query("timeZone", String.class, "Like `Europe/Paris`: dates begin at its midnight")
+        .query("timeZone", String.class, "Time zone, like `Europe/Paris`; dates begin at midnight in this zone")
         .query("dryRun", boolean.class, "Only show how much would be deleted")
         .gives(DeletedPoints.class)
         .handler(call -> run(() -> deleteRange(call)));
@@ -66,12 +66,12 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
         .get(
             "/api/v1/history/pending-deletions",
             Role.VIEWER,
-            "List the data that a shorter retention or a jump of the clock is about to delete")
+            "List data that is pending deletion because of a shorter retention or a clock jump")
         .givesPageOf(PendingDeletion.class)
         .of(NodeScope.listed(PendingDeletion.class))
         .handler(unused -> run(this::pending));
     operations
-        .post("/api/v1/history/expire", Role.ADMINISTRATOR, "Let pending deletions happen now")
+        .post("/api/v1/history/expire", Role.ADMINISTRATOR, "Apply pending deletions now")
         .query("measurement", String.class, "Apply the shorter retention of this measurement")
         .query("all", boolean.class, "Apply the shorter retentions of all measurements")
         .query(
@@ -88,7 +88,7 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
     } catch (QueryFailure e) {
       throw ApiException.badRequest(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      throw ApiException.unavailable("The history cannot answer: " + e.getMessage());
+      throw ApiException.unavailable("The history is unavailable: " + e.getMessage());
     }
   }
 
@@ -180,7 +180,7 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
     long from = millis(call, "from", zone, now, check);
     long below = millis(call, "to", zone, now, check);
     check.throwIfAny();
-    check.require(from < below, "from", "must be earlier than to").throwIfAny();
+    check.require(from < below, "from", "must be earlier than 'to'").throwIfAny();
     return new Deletion(HistoryCalls.tags(call.repeated("tag")), call.query("field"), from, below);
   }
 
@@ -232,7 +232,7 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
     boolean trustsClock = call.flag("trustClock");
     if (Stream.of(name != null, call.flag("all"), trustsClock).filter(isGiven -> isGiven).count()
         != 1) {
-      throw ApiException.badRequest("Give exactly one of measurement, all and trustClock");
+      throw ApiException.badRequest("Specify exactly one of measurement, all and trustClock");
     }
     if (trustsClock) {
       telemetry.history().trustClock();

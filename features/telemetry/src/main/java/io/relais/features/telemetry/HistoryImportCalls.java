@@ -37,33 +37,34 @@ final class HistoryImportCalls {
         .post(
             "/api/v1/history/import",
             Role.ADMINISTRATOR,
-            "Add a file of CSV, Parquet, JSON or line protocol to the history of a rule")
+            "Import a CSV, Parquet, JSON or line protocol file into a rule's history")
         .query("measurement", String.class, "The name of the rule")
         .requires("measurement")
         .query(
             "tag",
             String[].class,
-            "A further column that is a tag, `site=COLUMN` for one with another name, or `site:lyon` for all rows. Repeatable")
-        .query("text", String[].class, "A column whose values stay as they are written. Repeatable")
+            "An additional column to use as a tag, `site=COLUMN` if the column has a different name, or"
+                + " `site:lyon` to tag all rows. Repeatable")
+        .query("text", String[].class, "A column whose values are kept exactly as written. Repeatable")
         .query(
             "decimal",
             String.class,
-            "The decimal mark, `point` or `comma`; default: the file tells")
+            "The decimal separator, `point` or `comma`; default: detected from the file")
         .query("raw", boolean.class, "The file was exported with `raw`")
         .query(
             "replace",
             boolean.class,
-            "Values of the file replace stored ones with the same series, time and field")
-        .query("dryRun", boolean.class, "Only show how the file is read")
+            "Replace stored values that have the same series, time and field as values in the file")
+        .query("dryRun", boolean.class, "Only show how the file would be read")
         .query(
             "timeColumn",
             String.class,
-            "One, or two like `Date+Hour`; default: `time`, `timestamp` or a similar name")
+            "The time column, or two columns like `Date+Hour`; default: `time`, `timestamp` or a similar name")
         .query(
             "timeZone",
             String.class,
-            "Of times without an offset; default: that of the rule, or UTC")
-        .query("timeFormat", String.class, "Like `dd/MM/yyyy HH:mm`; default: the usual spellings")
+            "Time zone for times without an offset; default: the rule's time zone, or UTC")
+        .query("timeFormat", String.class, "Time format, like `dd/MM/yyyy HH:mm`; by default, common formats are detected")
         .requiresUnscopedKey()
         .takesFile()
         .gives(HistoryImport.class)
@@ -81,7 +82,7 @@ final class HistoryImportCalls {
         .require(
             tags.stream().allMatch(tag -> tag.matches("[^:\\p{Cc}]+(:\\P{Cc}+)?")),
             "tag",
-            "must be the name of a column, or like site:lyon")
+            "must be a column name, or a tag like site:lyon")
         .throwIfAny();
     var options =
         new Import.Options(

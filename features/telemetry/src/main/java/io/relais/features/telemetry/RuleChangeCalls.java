@@ -89,7 +89,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
         .post(
             "/api/v1/rules/preview",
             Role.OPERATOR,
-            "Show what a data rule would store and publish for some messages")
+            "Show what a data rule would store and publish for sample messages")
         .query("name", String.class, "The name of the rule. It only matters for line protocol")
         .readOnly()
         .takes(RuleSamples.class)
@@ -99,9 +99,9 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
         .post(
             "/api/v1/rules/proposal",
             Role.OPERATOR,
-            "Propose a data rule that stores some messages")
-        .query("yes", String[].class, "The ID of a question whose answer is yes. Repeatable")
-        .query("no", String[].class, "The same for no")
+            "Propose a data rule from sample messages")
+        .query("yes", String[].class, "The ID of a question to answer with yes. Repeatable")
+        .query("no", String[].class, "The ID of a question to answer with no. Repeatable")
         .readOnly()
         .takes(ProposalRequest.class)
         .gives(ProposedRule.class)
@@ -115,7 +115,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
         .delete(
             "/api/v1/rules/{name}",
             Role.ADMINISTRATOR,
-            "Delete a data rule; its history stays until it expires")
+            "Delete a data rule; its history is kept until it expires")
         .requiresUnscopedKey()
         .does(call -> delete(call, call.path("name")));
   }
@@ -309,7 +309,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
       throw ApiException.conflict(
           "The rule '"
               + name
-              + "' needs a change of the configuration; click Record history on the page of its device");
+              + "' needs a configuration change; click Record history on its device's page");
     }
     try {
       configuration.put(call, RULES + name, setting);

@@ -82,7 +82,7 @@ final class RulePreviews {
           ? Base64.getDecoder().decode(sample.payload())
           : sample.payload().getBytes(UTF_8);
     } catch (IllegalArgumentException e) {
-      throw ApiException.invalid(field + ".payload", "is not base64: " + e.getMessage());
+      throw ApiException.invalid(field + ".payload", "is not valid Base64: " + e.getMessage());
     }
   }
 

@@ -23,7 +23,7 @@ final class RuleSteps {
       }
       String subject = "the data rule '" + rule.name() + "' ";
       String when =
-          (rule.schema() == null ? "" : ", if it fits the schema")
+          (rule.schema() == null ? "" : ", if it matches the schema")
               + (rule.condition() == null ? "" : ", if " + rule.condition());
       if (!rule.to().isEmpty()) {
         steps.add(

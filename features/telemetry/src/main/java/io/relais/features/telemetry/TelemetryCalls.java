@@ -43,8 +43,8 @@ record TelemetryCalls(
     NodeScope leader = NodeScope.leader(store);
     operations
         .get("/api/v1/rules", Role.VIEWER, "List data rules with their counters")
-        .query("name", String.class, "Only the rule of this name")
-        .query("topic", String.class, "Only those that read this topic")
+        .query("name", String.class, "Only the rule with this name")
+        .query("topic", String.class, "Only rules that read this topic")
         .givesPageOf(TelemetryRule.class)
         .of(leader)
         .handler(this::rules);

@@ -216,7 +216,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   public void lend(Backup.Reader to) throws IOException {
     if (telemetry.history().damages().stream().anyMatch(Damage::isInUse)) {
       throw ApiException.conflict(
-          "The history is damaged, and a backup of it must not replace a good one. See the alarm history-damaged, or back up with --without-history");
+          "The history is damaged, and a backup of it must not replace a good one. See the"
+              + " history-damaged alarm, or back up with --without-history");
     }
     telemetry.lendHistory(to);
   }

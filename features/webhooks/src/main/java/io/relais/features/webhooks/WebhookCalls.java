@@ -20,7 +20,7 @@ record WebhookCalls(Webhooks webhooks, String node, AuditLog audit, Clock clock)
 
   void addTo(Operations operations) {
     operations
-        .get("/api/v1/webhooks", Role.VIEWER, "List webhooks and whether they work")
+        .get("/api/v1/webhooks", Role.VIEWER, "List webhooks with their status")
         .givesPageOf(io.relais.api.Webhook.class)
         .of(NodeScope.listed(io.relais.api.Webhook.class))
         .handler(call -> new Items<>(webhooks.all().stream().map(this::told).toList(), null));
@@ -28,7 +28,7 @@ record WebhookCalls(Webhooks webhooks, String node, AuditLog audit, Clock clock)
         .post(
             "/api/v1/webhooks/{name}/test",
             Role.OPERATOR,
-            "Send an empty list of events to the service of a webhook")
+            "Test a webhook by sending an empty list of events")
         .readOnly()
         .gives(SinkCheck.class)
         .of(NodeScope.CHOSEN)

@@ -45,11 +45,11 @@ final class WebhookClient implements AutoCloseable {
     } catch (IOException e) {
       throw new IOException(
           e.getCause() instanceof TimeoutException
-              ? "it did not answer within " + settings.timeout().toMillis() + " ms"
+              ? "it did not respond within " + settings.timeout().toMillis() + " ms"
               : e.getCause() == null ? e.getMessage() : WebService.problem(e.getCause()),
           e);
     }
-    return answer.outcome(said -> "it answered with status " + said.status());
+    return answer.outcome(said -> "it responded with status " + said.status());
   }
 
   @Override

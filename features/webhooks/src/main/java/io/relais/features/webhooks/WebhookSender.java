@@ -127,7 +127,7 @@ final class WebhookSender {
     } catch (IOException e) {
       answer = new Answer.NoAnswer(String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
-      LOG.error("The webhook {} drops an event because of an internal error", settings.name(), e);
+      LOG.error("The webhook {} dropped an event because of an internal error", settings.name(), e);
       tally.failed.addAndGet(removeBelow(queue.first() + 1).size());
       return;
     }
@@ -191,7 +191,7 @@ final class WebhookSender {
     tally.lastError = new LastError(why, clock.instant());
     counter.incrementAndGet();
     if (dropLog.tryStart()) {
-      LOG.warn("The webhook {} drops events: {}", settings.name(), why);
+      LOG.warn("The webhook {} is dropping events: {}", settings.name(), why);
     }
   }
 

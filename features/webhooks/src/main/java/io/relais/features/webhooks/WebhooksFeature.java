@@ -98,7 +98,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
       meters.counter("events.dropped", dropped, state.droppedQueueFull(), "reason", "queue-full");
       meters.counter("events.dropped", dropped, state.droppedFailed(), "reason", "failed");
       meters.counter("events.dropped", dropped, state.droppedRefused(), "reason", "refused");
-      meters.gauge("events.queued", "Events that wait for a webhook", state.queued());
+      meters.gauge("events.queued", "Events queued for a webhook", state.queued());
     }
   }
 }

@@ -112,7 +112,7 @@ final class CsvRows {
       throw noHeader();
     }
     if (columns.isEmpty() && !line.isBlank()) {
-      findings.note("Above the header, this is left out: " + Texts.cut(line, 80));
+      findings.note("This line above the header is left out: " + Texts.cut(line, 80));
       findings.titleZone =
           line.matches("(?i).*(zone|fuseau|zona).*(UTC|GMT)[-+:\\d ]*[\",;\\s]*")
               ? line

@@ -136,7 +136,7 @@ final class FieldColumn {
     if (units.keySet().stream()
         .anyMatch(one -> MULTIPLE.matcher(one).matches() && (hasBare || !one.equals("K")))) {
       throw FileText.wrong(
-          "The column %s has shortened numbers, with %s. Export it without formatting, or keep it with --text."
+          "The column %s has numbers abbreviated with %s. Export it without formatting, or keep it with --text."
               .formatted(name, String.join(" and ", units.keySet())));
     }
     if (!ofHeader.isEmpty()) {
@@ -152,7 +152,7 @@ final class FieldColumn {
           && ofHeader.isEmpty()
           && one.getValue().factor().compareTo(BigDecimal.ONE) != 0) {
         findings.note(
-            "%s stays in %s, whatever the history has. Give the field a unit in the rule, so that every file is converted to it."
+            "%s stays in %s, regardless of the unit in the history. Give the field a unit in the rule, so that every file is converted to it."
                 .formatted(name, unit));
       }
     }
@@ -187,10 +187,10 @@ final class FieldColumn {
       firstText = texts++ == 0 ? text : firstText;
       if (text.regionMatches(true, 0, "bad", 0, 3)) {
         findings.note(
-            name + " calls some rows bad. Their values are stored, unless you delete these rows.");
+            name + " marks some rows as bad. Their values are stored, unless you delete these rows.");
       }
       if (cell.toString().length() > Values.TEXT_MAX) {
-        findings.note("Texts of " + name + " are cut to 1,024 characters.");
+        findings.note("Strings in " + name + " are truncated to 1,024 characters.");
       }
     } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
       numbers++;
@@ -201,7 +201,7 @@ final class FieldColumn {
       } else if (number instanceof Double
           && Math.abs(number.doubleValue()) >= PlainValue.EXACT_MAX
           && cell.toString().matches("-?\\d+")) {
-        findings.note(name + " loses digits, unless the rule gives it the type integer.");
+        findings.note(name + " loses precision, unless the rule gives it the integer type.");
       }
     }
     return value;
@@ -260,7 +260,7 @@ final class FieldColumn {
       boolean isDecimal = mark == '.' || !findings.hasCommaSeparator;
       if (mark == ',' || !findings.hasCommaSeparator) {
         findings.note(
-            "In %s, %s is taken for the mark of %s. Otherwise use --decimal."
+            "In %s, %s is read as the separator for %s. If that is wrong, use --decimal."
                 .formatted(
                     name,
                     mark == '.' ? "a point" : "a comma",
@@ -274,12 +274,12 @@ final class FieldColumn {
                 ? findings.hasCommaSeparator || hasWhole
                 : hasWhole && !findings.hasCommaSeparator))) {
       findings.note(
-          "In %s, %s separates thousands. Otherwise use --decimal."
+          "In %s, %s separates thousands. If that is wrong, use --decimal."
               .formatted(name, mark == '.' ? "a point" : "a comma"));
       return false;
     }
     throw FileText.wrong(
-        "In the column %s, %s can have decimals or thousands. Say which mark is the decimal one, with --decimal comma or --decimal point."
+        "In the column %s, %s could have a decimal or a thousands separator. Specify the decimal separator with --decimal comma or --decimal point."
             .formatted(name, digits));
   }
 

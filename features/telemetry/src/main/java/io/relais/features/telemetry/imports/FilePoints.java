@@ -89,11 +89,11 @@ final class FilePoints {
           !measurements.isEmpty(),
           messages != null || otherTopic == null
               ? ""
-              : " Topics like %s do not give it, because they do not match the filter %s."
+              : " Topics like %s do not provide the tag, because they do not match the filter %s."
                   .formatted(otherTopic, rule.filter()));
       decide(hidden);
     } catch (ZipException | EOFException unused) {
-      throw refusal("The compressed file is damaged or cut short.");
+      throw refusal("The compressed file is damaged or truncated.");
     } catch (Unreadable e) {
       throw refusal(e.getMessage());
     }
@@ -111,7 +111,7 @@ final class FilePoints {
     }
     if (described.size() > Rule.FIELDS_MAX) {
       throw refusal(
-          "The file has %d fields, but a measurement can have 200. Export its measurements one by one, each for its own rule."
+          "The file has %d fields, but a measurement can have at most 200. Export its measurements one by one, each for its own rule."
               .formatted(described.size()));
     }
     return findings.summary(charset, time, described);
@@ -142,7 +142,7 @@ final class FilePoints {
               .formatted(
                   otherRows,
                   rule.filter(),
-                  otherTopic == null ? "" : " One has " + otherTopic + "."));
+                  otherTopic == null ? "" : " One row has the topic " + otherTopic + "."));
     }
   }
 
@@ -200,16 +200,18 @@ final class FilePoints {
     for (String tag : tags) {
       names.addTag(tag);
       fields.remove(tag);
-      findings.note(tag + " is taken for a tag. Otherwise use --text.");
+      findings.note(tag + " is treated as a tag. If that is wrong, use --text.");
     }
     long conflicts = hidden.conflicts(tags);
     if (hasDatesAlone && !hidden.isRare(conflicts)) {
       throw FileText.wrong(
-          "Several rows have the same date, and no time of day. Name its column, like --time-column Date+Hour, or the one that tells series apart with --tag.");
+          "Several rows have the same date, and no time of day. Specify the time-of-day column, like"
+              + " --time-column Date+Hour, or use --tag for the column that tells series apart.");
     }
     if (conflicts > 0) {
       findings.note(
-          "Some rows repeat a time with other values, and all are stored. That is right where summer time ends. If a column tells their series apart, use --tag.");
+          "Some rows have the same time but different values, and all are stored. This is expected when"
+              + " daylight saving time ends. If a column tells their series apart, use --tag.");
     }
     // A field like `value` says nothing without its measurement.
     tagsMeasurement =

@@ -89,7 +89,8 @@ public final class Import {
               point -> {
                 if (TimeUnit.NANOSECONDS.toMillis(point.timeNanos()) < oldestMillis) {
                   throw FileText.wrong(
-                      "Its time is older than the retention of the rule. Raise that, or its summary retention.");
+                      "Its time is older than the rule's retention. Increase the rule's retention or"
+                          + " summary retention.");
                 }
               });
       if (replaces) {
@@ -113,7 +114,8 @@ public final class Import {
     }
     List<String> notes = new ArrayList<>(read.notes());
     notes.add(
-        "For some of these times, the history has only summaries of a quarter of an hour. A value of the file replaces the whole summary that covers it.");
+        "For some of these times, the history has only 15-minute summaries. A value from the file"
+            + " replaces the whole summary that covers it.");
     return new HistoryImport(
         checked.points(),
         checked.rejected(),
@@ -150,7 +152,7 @@ public final class Import {
       throw new IOException(
           "The import has stopped: "
               + e.getMessage()
-              + ". You can repeat it, because equal points count once",
+              + ". You can safely repeat it, because identical points count only once",
           e);
     }
   }

@@ -81,8 +81,9 @@ final class InfluxColumns {
     Object tags = columns.indexOf("tags") == 1 ? cells.remove("tags") : null;
     findings.note(
         tags == null
-            ? "This CSV marks neither tags nor types. If a field is a tag, use --tag, or export JSON with GROUP BY *."
-            : "This CSV marks no types. If a field has texts like 1.10, use --text.");
+            ? "This CSV does not identify tags or types. If a field is a tag, use --tag, or export JSON"
+                + " with GROUP BY *."
+            : "This CSV does not identify types. If a field has strings like 1.10, use --text.");
     return new FileRow(
         cells,
         tags == null ? Map.of() : tags(tags.toString()),
@@ -101,7 +102,7 @@ final class InfluxColumns {
               .toList();
       if (parts.size() < 2) {
         throw FileText.wrong(
-            "The column tags must be like room=hall,site=lyon, or have another name.");
+            "The tags column must have values like room=hall,site=lyon, or be renamed.");
       }
       tags.put(parts.getFirst(), parts.getLast());
     }

@@ -41,7 +41,7 @@ final class JsonRows {
       }
     } catch (JacksonException e) {
       throw FileText.wrong(
-          "The JSON after it is wrong or cut short: " + e.getOriginalMessage() + ".");
+          "The JSON that follows is invalid or truncated: " + e.getOriginalMessage() + ".");
     }
   }
 

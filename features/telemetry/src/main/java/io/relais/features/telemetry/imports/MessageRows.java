@@ -225,7 +225,7 @@ final class MessageRows {
     if (field == null) {
       if (fields.size() == FIELDS_MAX) {
         throw FileText.wrong(
-            "The topics and columns give more than 10,000 fields. Split the file.");
+            "The topics and columns produce more than 10,000 fields. Split the file.");
       }
       String path = wasLine ? column : path(prefix, column, topic);
       Rule.Mapping mapping = path == null ? null : mapping(prefix, path);

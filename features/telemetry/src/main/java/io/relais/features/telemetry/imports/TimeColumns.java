@@ -145,7 +145,7 @@ final class TimeColumns {
       if (columns.size() == 1 && given == null && clock >= 0 && !preview.hasTimesOfDay(first)) {
         columns = List.of(first, names.get(clock));
         findings.note(
-            "%s is taken for the time of day of %s. If it is a value, use --time-column '%2$s'."
+            "%s is treated as the time of day for %s. If it is a value, use --time-column '%2$s'."
                 .formatted(names.get(clock), first));
       }
     }
@@ -159,7 +159,7 @@ final class TimeColumns {
                 "UTC" + requireNonNullElse(told.group(2), "").replaceFirst("^(.)(\\d:)", "$10$2"));
       } catch (DateTimeException e) {
         throw FileText.wrong(
-            "The header names the zone " + told.group() + ". Give a valid one with --time-zone.");
+            "The header specifies the time zone " + told.group() + ". Set a valid time zone with --time-zone.");
       }
     }
     names.stream()
@@ -212,7 +212,7 @@ final class TimeColumns {
   private static String take(Map<String, @Nullable Object> cells, String column) throws Unreadable {
     Object cell = cells.remove(column);
     if (cell == null) {
-      throw FileText.wrong("It has nothing in the time column " + column + ".");
+      throw FileText.wrong("There is no value in the time column " + column + ".");
     }
     return Trees.text(cell);
   }
@@ -265,7 +265,8 @@ final class TimeColumns {
           ? FileText.wrong(
               "The time "
                   + written.text()
-                  + " is before the year 2000, or in the future. A number counts from 1970, unless --time-format says otherwise. In a spreadsheet, format the column as a date.")
+                  + " is before the year 2000, or in the future. Numbers are read as Unix timestamps,"
+                      + " unless --time-format says otherwise. In a spreadsheet, format the column as a date.")
           : noTime(written);
     }
   }
@@ -274,7 +275,8 @@ final class TimeColumns {
     return FileText.wrong(
         "\""
             + Texts.cut(written.text(), 80)
-            + "\" is not a time. Say how it is written with --time-format, like 'dd/MM/yy HH:mm', choose another --time-column, or delete a row of totals.");
+            + "\" is not a time. Specify its format with --time-format, like 'dd/MM/yy HH:mm', choose"
+                + " another --time-column, or delete the row if it contains totals.");
   }
 
   private String usual(Written time) throws Unreadable {
@@ -291,9 +293,9 @@ final class TimeColumns {
     }
     if (hasDayFirst == hasMonthFirst) {
       throw FileText.wrong(
-          "The file does not tell whether the day or the month comes first in "
+          "Cannot determine whether the day or the month comes first in "
               + time.text()
-              + ". Say so with --time-format, like 'dd/MM/yyyy HH:mm' or 'M/d/yyyy h:mm a'.");
+              + ". Specify the order with --time-format, like 'dd/MM/yyyy HH:mm' or 'M/d/yyyy h:mm a'.");
     }
     return date.replaceFirst(hasDayFirst ? "$3-$2-$1" : "$3-$1-$2");
   }

@@ -11,10 +11,10 @@ import java.util.Map;
 /// Owner: one proposal.
 public final class Questions {
   enum Kind {
-    READINGS("Is each element of %s a reading of its own?"),
+    READINGS("Is each element of %s a separate reading?"),
     KEYS("Are keys like %s the names of devices?"),
     TAG("Does %s tell devices apart?"),
-    TIME("Is %s the time of measuring?"),
+    TIME("Is %s the time of the measurement?"),
     TEXT("Is %s a code or hexadecimal, and not a decimal number?"),
     BAD("Does %s mean that a reading is bad?"),
     IGNORE("Should the numbers in %s be left out?");

@@ -119,7 +119,7 @@ public final class Reshaper {
     if (passed.contains(rule.name()) || passed.size() > RULES_MAX) {
       throw new Unreadable(
           Reason.LOOP,
-          "The message has passed the rules %s. It can pass %d rules, and each only once."
+          "The message has passed through the rules %s. It can pass through at most %d rules, and each only once."
               .formatted(String.join(", ", passed.subList(1, passed.size())), RULES_MAX));
     }
     return new Pass(arrival, payload, String.join("/", passed) + "/" + rule.name())

@@ -316,7 +316,7 @@ final class Follower implements Worker.Task {
       return String.valueOf(failure.getMessage());
     }
     LOG.error(
-        "The sink {} fails because of an internal error, and its messages wait",
+        "The sink {} is failing because of an internal error; its messages remain queued",
         task.name,
         failure);
     return "An internal error occurred; see the log";
@@ -567,7 +567,7 @@ final class Follower implements Worker.Task {
       return result.refused < points ? Answer.TAKEN_IN_PART : new Answer.Refused(why);
     }
     if (points == 0 && send.purpose() == Action.Purpose.PROBE) {
-      return new Answer.Refused("An empty batch does not show that the sink takes anything");
+      return new Answer.Refused("An empty batch does not show whether the sink accepts data");
     }
     return Answer.TAKEN;
   }

@@ -142,7 +142,7 @@ final class HistoryRepair {
     try {
       return transfers.ask(other, COVERAGE, (in, unused) -> Coverage.read(in));
     } catch (IOException e) {
-      LOG.debug("{} does not say what its history has: {}", other, e.toString());
+      LOG.debug("{} did not report its history coverage: {}", other, e.toString());
       return null;
     }
   }
@@ -182,7 +182,7 @@ final class HistoryRepair {
   }
 
   private boolean copies(String other) {
-    LOG.info("Copying the history of {}, which has more than that of this node", other);
+    LOG.info("Copying the history of {}, which is more complete than this node's history", other);
     try {
       history.replace(
           into ->
@@ -198,7 +198,7 @@ final class HistoryRepair {
       return true;
     } catch (IOException e) {
       LOG.warn(
-          "The history of {} could not be copied: {}. This node tries again",
+          "The history of {} could not be copied: {}. This node will retry",
           other,
           e.getMessage());
       return false;
@@ -208,7 +208,7 @@ final class HistoryRepair {
   private void requireRoom(DataInputStream in) throws IOException {
     long bytes = in.readLong();
     if (bytes == 0) {
-      throw new IOException("it has none any more");
+      throw new IOException("that node no longer has a history");
     }
     if (!history.hasRoomFor(bytes)) {
       throw new IOException("the disk has no room for its %d MiB".formatted(bytes >> 20));

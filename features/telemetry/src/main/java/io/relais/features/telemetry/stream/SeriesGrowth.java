@@ -62,7 +62,7 @@ final class SeriesGrowth {
             .orElse("");
     return new Unreadable(
         Unreadable.Reason.NEW_SERIES,
-        "Nearly every message begins a series, %d of late. Unless these are new devices, take \"%s\" out of the tags of the rule."
+        "Nearly every message creates a new series (%d recently). Unless these are new devices, remove \"%s\" from the rule's tags."
             .formatted(MESSAGES, tag));
   }
 }

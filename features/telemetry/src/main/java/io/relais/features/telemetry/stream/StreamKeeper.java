@@ -103,7 +103,7 @@ final class StreamKeeper {
     store.streams().all().forEach(stream -> warnOfDeletedBacklog(stream, settings.rules()));
     submit(wanted(settings.rules()));
     if (!answered.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
-      LOG.warn("The data rules take effect when the store answers again");
+      LOG.warn("The data rules will take effect when the store responds again");
     }
   }
 
@@ -113,7 +113,7 @@ final class StreamKeeper {
         && stream.wanted().containsKey(self)
         && rules.stream().noneMatch(rule -> rule.name().equals(stream.name()))) {
       LOG.warn(
-          "The rule {} is no longer configured, so its {} waiting messages are given up",
+          "The rule {} is no longer configured, so its {} waiting messages are discarded",
           stream.name(),
           waiting);
     }
@@ -226,7 +226,7 @@ final class StreamKeeper {
                 stream.name(),
                 percent,
                 50,
-                "%d messages with %d MiB wait for %s, the oldest for %d s; Relais %s the oldest at %d MiB (telemetry.backlog-bytes, or the free disk space) or after telemetry.backlog-age"
+                "%d messages (%d MiB) are waiting for %s, the oldest for %d s; Relais %s the oldest at %d MiB (telemetry.backlog-bytes, or the free disk space) or after telemetry.backlog-age"
                     .formatted(
                         stream.next() - stream.passed(),
                         stream.bytes() >> 20,
@@ -244,7 +244,7 @@ final class StreamKeeper {
     Loss before = losses.getOrDefault(stream.id(), new Loss(lost, 0));
     if (lost > before.messages && now >= before.toldUntilMillis) {
       LOG.warn(
-          "The rule {} loses its oldest messages, because its backlog has reached a limit",
+          "The rule {} is losing its oldest messages, because its backlog has reached a limit",
           stream.name());
     }
     var loss =

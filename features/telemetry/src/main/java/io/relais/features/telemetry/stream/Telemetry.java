@@ -326,12 +326,14 @@ public final class Telemetry implements AutoCloseable {
         new LimitCount(
             "republish.throttle",
             throttle.unchecked(),
-            "throttle and on-change remember too many topics, so further ones pass unchecked; raise -Xmx in RELAIS_JVM_OPTIONS"));
+            "throttle and on-change are tracking too many topics, so messages on new topics pass"
+                + " unchecked; raise -Xmx in RELAIS_JVM_OPTIONS"));
     all.add(
         new LimitCount(
             "sparkplug-births",
             store.births().forgotten(),
-            "a Sparkplug birth was not kept, so its device cannot be read; raise -Xmx in RELAIS_JVM_OPTIONS, and then ask for a rebirth"));
+            "a Sparkplug birth message was not kept, so its device cannot be read; raise -Xmx in"
+                + " RELAIS_JVM_OPTIONS, and then request a rebirth"));
     rules.forEach(
         (name, one) -> {
           Map<String, Long> counts = one.errors().counts();
@@ -341,7 +343,8 @@ public final class Telemetry implements AutoCloseable {
                 new LimitCount(
                     "telemetry.rules." + name,
                     count,
-                    "the rule leaves out what is too large, or has come through a loop of rules; see relais ctl data-rules failures "
+                    "the rule skips data that is too large or has come through a rule loop; see relais"
+                        + " ctl data-rules failures "
                         + name));
           }
         });
@@ -469,7 +472,7 @@ public final class Telemetry implements AutoCloseable {
       feed.awaitHistory();
     } catch (IOException e) {
       throw new IOException(
-          "the deletion is recorded, but waits for the history of this node: " + e.getMessage(), e);
+          "the deletion is recorded, but has not been applied to this node's history yet: " + e.getMessage(), e);
     }
     feed.awaitOtherHistories();
   }

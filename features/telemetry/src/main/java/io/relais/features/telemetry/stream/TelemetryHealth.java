@@ -36,7 +36,7 @@ public final class TelemetryHealth {
       meters.counter("messages.failed", "Messages that a data rule could not read", rule.failed());
       meters.gauge(
           "backlog.bytes",
-          "Size of the messages that wait for the sinks of a rule",
+          "Size of the messages waiting for a rule's sinks",
           rule.backlogBytes());
     }
     for (SinkStatus sink : sinks) {
@@ -51,7 +51,7 @@ public final class TelemetryHealth {
             "messages.lost",
             "Messages that a sink has missed because the backlog reached a limit",
             sink.lost());
-        meters.gauge("backlog.messages", "Messages that wait for a sink", sink.backlog());
+        meters.gauge("backlog.messages", "Messages waiting for a sink", sink.backlog());
       }
     }
   }
