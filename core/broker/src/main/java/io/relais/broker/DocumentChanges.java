@@ -59,7 +59,7 @@ public final class DocumentChanges implements AutoCloseable {
     try {
       listener.run();
     } catch (RuntimeException e) {
-      LOG.warn("What another node changed of '{}' does not hold here yet", collection, e);
+      LOG.warn("Another node's change to '{}' has not been applied on this node yet", collection, e);
     }
   }
 

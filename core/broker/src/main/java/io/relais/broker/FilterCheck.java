@@ -103,7 +103,7 @@ public final class FilterCheck {
     StreamState stream = ReplayStart.stream(store.replayStreams(), passed.filter());
     if (stream == null) {
       return invalid(
-          "no stream has all topics of this filter; add one to 'streams' in the configuration");
+          "no stream covers all topics of this filter; add one to 'streams' in the configuration");
     }
     if (ReplayStart.position(stream, passed.filter(), System.currentTimeMillis()) == null) {
       return invalid(

@@ -76,7 +76,7 @@ public final class Messages {
       return refused(ReasonCode.TOPIC_NAME_INVALID, "expected " + DelayedTopic.SHAPE);
     }
     if (Topics.isReserved(message.topic())) {
-      return refused(ReasonCode.NOT_AUTHORIZED, "only the broker publishes there");
+      return refused(ReasonCode.NOT_AUTHORIZED, "only the broker can publish to this topic");
     }
     return send(message);
   }
@@ -210,7 +210,7 @@ public final class Messages {
     try {
       loop.eventLoop().execute(() -> distributor.publish(Message.of(topic, payload, 0, false)));
     } catch (RejectedExecutionException e) {
-      throw new IllegalStateException("The broker ends", e);
+      throw new IllegalStateException("The broker is stopping", e);
     }
   }
 

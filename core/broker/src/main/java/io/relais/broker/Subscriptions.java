@@ -198,7 +198,7 @@ public final class Subscriptions {
               if (System.nanoTime() - untilNanos > 0) {
                 throw new Administration.Refused(
                     ReasonCode.SESSION_TAKEN_OVER,
-                    "The client '" + clientId + "' comes or goes right now; try again");
+                    "The client '" + clientId + "' is connecting or disconnecting; try again");
               }
               return CompletableFuture.runAsync(() -> {}, A_MOMENT_LATER)
                   .thenCompose(unused -> end(clientId, filter, untilNanos));

@@ -84,7 +84,7 @@ final class AppliedMark implements AutoCloseable {
     try {
       file.write(bytes, 0);
     } catch (IOException e) { // an old mark only costs time
-      LOG.debug("The last applied entry cannot be noted: {}", e.toString());
+      LOG.debug("The last applied entry cannot be recorded: {}", e.toString());
     }
   }
 
@@ -103,7 +103,7 @@ final class AppliedMark implements AutoCloseable {
     try {
       file.close();
     } catch (IOException e) {
-      LOG.debug("The note of the last applied entry did not close well: {}", e.toString());
+      LOG.debug("The file that records the last applied entry did not close cleanly: {}", e.toString());
     }
   }
 }

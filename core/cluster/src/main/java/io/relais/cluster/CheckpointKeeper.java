@@ -122,7 +122,7 @@ final class CheckpointKeeper implements AutoCloseable {
     }
     Exception failed = failure;
     if (failed != null) {
-      throw new StoreFailure("A checkpoint cannot be made: " + failed.getMessage(), failed);
+      throw new StoreFailure("A checkpoint cannot be created: " + failed.getMessage(), failed);
     }
   }
 
@@ -158,7 +158,7 @@ final class CheckpointKeeper implements AutoCloseable {
         closed = true;
       }
       checkpoints.accept(name);
-      LOG.info("Copied the data of {}, because the log does not go back far enough", from);
+      LOG.info("Copied the data from {}, because the log does not go back far enough", from);
       hasFetched = true;
       wake.run();
     }
@@ -173,7 +173,7 @@ final class CheckpointKeeper implements AutoCloseable {
       return name;
     } catch (CheckpointStorage.DamagedCopy e) {
       sources.onUnusable(from);
-      LOG.warn("{}. This node tries another source", e.getMessage());
+      LOG.warn("{}. Trying another source", e.getMessage());
       return "";
     }
   }

@@ -231,7 +231,7 @@ final class CheckpointTransfer implements CheckpointStorage {
                 DataDirectory.delete(into);
                 PrivateFiles.createFolder(into);
               } else {
-                LOG.info("The download of the data of {} continues where it broke off", from);
+                LOG.info("Resuming the interrupted data download from {}", from);
               }
               downloading = id;
               String sent = in.readUTF();

@@ -209,7 +209,7 @@ final class Checkpoints {
       return new Position(
           Long.parseLong(name.substring(dash + 1)), Long.parseLong(name.substring(0, dash)));
     } catch (RuntimeException e) {
-      throw new IllegalArgumentException("'" + name + "' is no name of a checkpoint", e);
+      throw new IllegalArgumentException("'" + name + "' is not a valid checkpoint name", e);
     }
   }
 }

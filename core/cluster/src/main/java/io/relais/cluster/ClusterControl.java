@@ -191,7 +191,7 @@ public final class ClusterControl {
       throw new Refused("Another member has the address " + Roster.written(address));
     }
     if (roster.names().size() >= MEMBERS_MAX) {
-      throw new Refused("A cluster has at most " + MEMBERS_MAX + " members");
+      throw new Refused("A cluster can have at most " + MEMBERS_MAX + " members");
     }
     for (String other : roster.names()) {
       if (!joined().contains(other)) {
@@ -229,7 +229,7 @@ public final class ClusterControl {
     try {
       var cluster = Majority.of(self.presence(), peers.presentNow().values());
       if (!cluster.hasRoomWithout(member, log.status().voters())) {
-        throw new Refused("Without '" + member + "', the nodes with room are no majority");
+        throw new Refused("Without '" + member + "', the nodes with free disk space do not form a majority");
       }
     } finally {
       changingVoters.unlock();
@@ -244,12 +244,12 @@ public final class ClusterControl {
         throw new Refused("The node '" + member + "' is not a member");
       }
       List<String> next = joinedWithout(member);
-      LOG.info("{} joins the cluster and copies its data", member);
+      LOG.info("{} is joining the cluster and copying its data", member);
       next.add(member);
       log.setMembers(next);
       if (!isMember(member)) {
         log.setMembers(joinedWithout(member));
-        throw new Refused("The node '" + member + "' was removed while it joined");
+        throw new Refused("The node '" + member + "' was removed while it was joining");
       }
       LOG.info("{} is a member of the cluster", member);
     } finally {
@@ -282,7 +282,7 @@ public final class ClusterControl {
     Set<String> left = new TreeSet<>(log.status().voters());
     left.remove(member);
     if (left.isEmpty()) {
-      throw new Refused("The node '" + member + "' is the last one that has the data and votes");
+      throw new Refused("The node '" + member + "' is the last voting member that has the data");
     }
     if (log.external() != null) {
       if (!left.contains(node) && left.stream().noneMatch(one -> hasData(present.get(one)))) {
@@ -360,7 +360,7 @@ public final class ClusterControl {
       throw new Refused("The change cannot be stored: " + refused.why());
     }
     if (answer.join().equals(new Outcome.Found(true))) {
-      throw new Refused("The members have changed meanwhile. Try again");
+      throw new Refused("The members have changed in the meantime. Try again");
     }
   }
 
@@ -457,7 +457,7 @@ public final class ClusterControl {
       ReplicatedLog.External external = log.external();
       throw new Refused(
           external == null
-              ? "The cluster has no majority. First start the nodes that are gone"
+              ? "The cluster has no majority. First start the nodes that are down"
               : "This node cannot reach " + external.address());
     }
     return leader;
@@ -557,7 +557,7 @@ public final class ClusterControl {
     try {
       refusal = other.equals(node) ? onChange(change, member) : peers.ask(other, change, member);
     } catch (IOException e) {
-      throw new Refused("The node '" + other + "' does not answer", e);
+      throw new Refused("The node '" + other + "' is not responding", e);
     }
     if (!refusal.isEmpty()) {
       throw new Refused(refusal);
@@ -579,7 +579,7 @@ public final class ClusterControl {
             throw new Refused("The node '" + node + "' is stopping");
           }
           draining = false;
-          LOG.info("This node accepts clients");
+          LOG.info("This node is accepting clients");
         }
       }
       return "";

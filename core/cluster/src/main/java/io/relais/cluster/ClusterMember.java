@@ -227,7 +227,7 @@ final class ClusterMember {
     } catch (IOException e) {
       refusal = e.toString();
     }
-    LOG.debug("{} answered the request {}: '{}'", other, change, refusal);
+    LOG.debug("{} responded to the request {}: '{}'", other, change, refusal);
     return refusal.isEmpty();
   }
 
@@ -249,7 +249,8 @@ final class ClusterMember {
                 .anyMatch(other -> !Objects.equals(listed.get(other), addresses.all().get(other)));
     if (settings.discovery() == null && differs) {
       LOG.warn(
-          "The members of the cluster are {}. Write them into cluster.members, so that this node finds them if it loses its data",
+          "The members of the cluster are {}. List them in cluster.members, so that this node can find"
+              + " them if it loses its data",
           roster);
     }
   }
@@ -378,7 +379,7 @@ final class ClusterMember {
     public void onReady(Membership own) throws IOException {
       if (isRepairing) {
         machine.deleteDataSetAside(own.cluster());
-        LOG.info("This node is repaired: it has a verified copy of the data of the others");
+        LOG.info("This node is repaired: it has a verified copy of the other nodes' data");
         repairedNanos = clock.nanos();
         isRepairing = false;
       }

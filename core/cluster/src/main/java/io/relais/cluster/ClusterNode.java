@@ -133,7 +133,7 @@ public final class ClusterNode {
       }
     } catch (IOException | RuntimeException e) {
       if (peers.isClosed()) {
-        LOG.debug("The node has closed during a check of its health", e);
+        LOG.debug("The node closed during a health check", e);
       } else {
         failed.accept(e);
       }
@@ -199,7 +199,7 @@ public final class ClusterNode {
         } else if (hasData) {
           data.makeFirstCheckpoint(new Position(0, 0));
         }
-        LOG.info("This node creates the cluster, and the others join it");
+        LOG.info("This node is creating the cluster, and the others will join it");
       }
     }
 

@@ -111,13 +111,13 @@ final class ClusterSearch {
       try {
         other = peers.presenceAt(address);
       } catch (IOException e) {
-        LOG.debug("{} does not answer: {}", address, e.toString());
+        LOG.debug("{} is not responding: {}", address, e.toString());
         continue;
       }
       if (other.standing() == Standing.MEMBER
           && !other.cluster().equals(own.cluster().toString())) {
         throw new IOException(
-            "The data directory %s belongs to another cluster than that of the node '%s'. To join that cluster, move the data directory away. Otherwise, delete that node from cluster.members"
+            "The data directory %s belongs to a different cluster than node '%s'. To join that node's cluster, move the data directory away. Otherwise, delete that node from cluster.members"
                 .formatted(settings.data().toAbsolutePath().normalize(), other.node()));
       }
     }
@@ -144,7 +144,7 @@ final class ClusterSearch {
           others.put(other.node(), other);
         }
       } catch (IOException e) {
-        LOG.debug("{} does not answer: {}", host, e.toString());
+        LOG.debug("{} is not responding: {}", host, e.toString());
         silent.add(host);
       }
     }

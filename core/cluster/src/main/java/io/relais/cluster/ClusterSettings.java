@@ -46,7 +46,7 @@ public record ClusterSettings(
   static String settingFor(String logType) {
     return logType.equals(Presence.OWN_LOG)
         ? "no cluster.log"
-        : "a cluster.log of the type " + logType;
+        : "a cluster.log of type " + logType;
   }
 
   /// The address of a node that is found by a DNS name, as Kubernetes names the pods of a service.

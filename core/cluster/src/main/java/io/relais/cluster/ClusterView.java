@@ -79,10 +79,10 @@ public record ClusterView(
       return obstacle;
     }
     if (external == null) {
-      return "a majority of %s; start the nodes that are gone, or repair the network between them"
+      return "a majority of %s; start the nodes that are down, or repair the network between them"
           .formatted(String.join(", ", new TreeSet<>(members)));
     }
     return "the cluster's log: "
-        + Objects.requireNonNullElse(external.problem(), external.address() + " does not answer");
+        + Objects.requireNonNullElse(external.problem(), external.address() + " is not responding");
   }
 }

@@ -20,7 +20,7 @@ final class DiskSpace {
       new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.DISK_FULL,
-          "The disk of the broker is nearly full (limits.disk-reserve-bytes)");
+          "The broker's disk is nearly full (limits.disk-reserve-bytes)");
 
   private static final long CHECK_INTERVAL_MILLIS = 200;
   private static final long RECLAIMS_EACH_MILLIS = 2_000;

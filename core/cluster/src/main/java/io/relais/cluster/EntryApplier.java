@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 final class EntryApplier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EntryApplier.class);
   private static final String WAY_OUT =
-      "If every node ends there at each start, also with more heap, `relais cluster recover --skip %d` leaves it out";
+      "If every node exits at this entry on each start, even with more heap, `relais cluster recover"
+          + " --skip %d` skips the entry";
 
   final NodeState own;
   final Milestones milestones;
@@ -60,7 +61,7 @@ final class EntryApplier implements AutoCloseable {
   boolean apply(Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> each) {
     if (at.index() == unfinished) { // a lack of memory leaves no time to say so
       LOG.warn(
-          "The last run ended while it applied {}. {}",
+          "The last run ended while applying {}. {}",
           name(at, entry),
           WAY_OUT.formatted(at.index()));
     }

@@ -89,7 +89,7 @@ final class ExternalStart {
     }
     while (!hasOwnCheckpoint(cluster) && !copiesCheckpoint(cluster)) {
       waitsFor =
-          "No checkpoint of this node fits %s. Waiting for a running node, to copy its data. If no node can start, see 'If the log is lost' in docs/external-log.md"
+          "No checkpoint on this node matches %s. Waiting for a running node to copy data from. If no node can start, see 'If the log is lost' in docs/external-log.md"
               .formatted(server);
       TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
     }
@@ -113,7 +113,7 @@ final class ExternalStart {
       if (!name.isEmpty() && check(cluster, Checkpoints.position(name)) == Finding.PRESENT) {
         checkpoints.clear();
         checkpoints.accept(name);
-        LOG.info("Copied the data of {}", other.node());
+        LOG.info("Copied the data from {}", other.node());
         return true;
       }
     }

@@ -69,13 +69,13 @@ final class HealthMonitor {
       // Stored, because a supervisor would start the clone again until the real node is down.
       members.enter(Membership.Phase.CLONE);
       return new IOException(
-          "The node '%s' still runs at %s. %s"
+          "The node '%s' is still running at %s. %s"
               .formatted(own.node(), original, Membership.cloneAdvice(data)));
     }
     List<String> contradicting = cluster.contradicting(own);
     if (!contradicting.isEmpty()) {
       return new IOException(
-          "This node has applied entries of the log that %s do not have, as after a restore from snapshots of different times. Its data directory %s is kept. To continue with their data, move that directory away and start this node again. To continue with the data of this node and lose what they have stored since, stop all nodes, run `relais cluster recover` here, and move their data directories away"
+          "This node has applied log entries that %s do not have, which can happen after restoring snapshots taken at different times. Its data directory %s is kept. To continue with their data, move that directory away and start this node again. To continue with this node's data and lose what they have stored since, stop all nodes, run `relais cluster recover` here, and move their data directories away"
               .formatted(String.join(" and ", contradicting), data.toAbsolutePath().normalize()));
     }
     if (damage != null && cluster.canRepair(own.node(), voters)) {
@@ -87,7 +87,7 @@ final class HealthMonitor {
 
   /// Why a node with a damaged store exits.
   static String damaged(@Nullable String damage) {
-    return "The store is damaged. %s. Check the disk. At its next start, this node copies the data of the others"
+    return "The store is damaged. %s. Check the disk. At its next start, this node copies the data from the other nodes"
         .formatted(damage);
   }
 }

@@ -57,8 +57,8 @@ final class LocalOrder implements Order {
     StateSizes restored = state.sizes();
     if (restored.sessions() > 0 || restored.retainedMessages() > 0) {
       LOG.info(
-          "Restored {} sessions with {} subscriptions and {} messages, {} retained ones and {}"
-              + " delayed ones in {} ms",
+          "Restored {} sessions with {} subscriptions and {} messages, {} retained messages and {}"
+              + " delayed messages in {} ms",
           restored.sessions(),
           restored.subscriptions(),
           restored.queuedMessages(),
@@ -91,7 +91,7 @@ final class LocalOrder implements Order {
       }
     }
     if (ended > 0) {
-      LOG.info("{} clients were connected when this node last ended", ended);
+      LOG.info("{} clients were connected when this node last stopped", ended);
     }
   }
 

@@ -54,7 +54,7 @@ record LogEntry(
     long wallMillis = from.u8();
     Report report = format > 1 ? new Report(from.u8(), from.u8()) : Report.NONE;
     if (!(CommandCodec.read(from) instanceof Command.BeginBatch begin)) {
-      throw new StoreFailure("An entry of the log does not say which batch it is");
+      throw new StoreFailure("A log entry does not identify its batch");
     }
     List<Command> commands = new ArrayList<>();
     while (!from.isAtEnd()) {

@@ -83,7 +83,7 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
           logType.isEmpty() ? Presence.OWN_LOG : logType);
     } catch (RuntimeException e) {
       throw new IOException(
-          "The file %s is damaged: %s. If the other nodes work, move the data directory away, and this node copies their data"
+          "The file %s is damaged: %s. If the other nodes are healthy, move the data directory away, and this node will copy their data"
               .formatted(file.toAbsolutePath().normalize(), e.getMessage()),
           e);
     }
@@ -117,7 +117,7 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
     }
     if (!logType.equals(settings.logType())) {
       throw new IOException(
-          "The cluster was created with %s, but this node has %s. Configure it like the cluster. To move a cluster to another log, see docs/external-log.md"
+          "The cluster was created with %s, but this node has %s. Configure this node to match the cluster. To move a cluster to another log, see docs/external-log.md"
               .formatted(
                   ClusterSettings.settingFor(logType),
                   ClusterSettings.settingFor(settings.logType())));
@@ -125,7 +125,7 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
     // Without data, it may be a second machine with the same name, which would take the vote away.
     if (phase == Phase.JOINING && !seat.isAt(settings.address())) {
       throw new IOException(
-          "The configuration has %s=%s, but the cluster knows this node at %s. Write it as before. To move a node without its data, remove it from the cluster and add it again"
+          "The configuration has %s=%s, but the cluster knows this node at %s. Restore the previous address. To move a node without its data, remove it from the cluster and add it again"
               .formatted(node, Roster.written(settings.address()), Roster.written(seat.address())));
     }
   }

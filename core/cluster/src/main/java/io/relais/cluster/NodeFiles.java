@@ -144,7 +144,7 @@ final class NodeFiles {
     if (!hasTables() && checkpoints.newest().equals(Position.NONE) && !hasDataSetAside()) {
       return;
     }
-    LOG.info("The former data stays in {} until this node has a verified copy", beforeRepair);
+    LOG.info("The previous data stays in {} until this node has a verified copy", beforeRepair);
     PrivateFiles.createFolder(beforeRepair);
     moveAside(tables);
     if (!Files.exists(beforeRepair.resolve(CHECKPOINTS))) {
@@ -179,7 +179,7 @@ final class NodeFiles {
       Path kept = beforeRepair.resolveSibling("cluster-" + former.cluster());
       Files.move(beforeRepair, kept, StandardCopyOption.ATOMIC_MOVE);
       LOG.warn(
-          "{} has the data of this node from an earlier cluster. Delete it when you no longer need it",
+          "{} contains this node's data from an earlier cluster. Delete it when you no longer need it",
           kept);
     }
   }

@@ -69,7 +69,8 @@ final class NodeProblems {
           found,
           Kind.DIVERGED,
           node,
-          "%s has applied entries that this node does not have, as after a restore from snapshots of different times; it stops and keeps its data, and its log explains the choices");
+          "%s has applied entries that this node does not have, which can happen after restoring"
+              + " snapshots taken at different times; it stops and keeps its data, and its log explains the options");
     }
     clones.forEach(
         (node, clone) -> {
@@ -81,7 +82,7 @@ final class NodeProblems {
                 new NodeProblem(
                     Kind.CLONED,
                     node,
-                    "a copy of %s has started at %s, and was turned away because the real node still runs; delete the data directory of the copy"
+                    "a copy of %s has started at %s, and was rejected because the real node is still running; delete the copy's data directory"
                         .formatted(node, clone.address())));
           }
         });
@@ -118,7 +119,8 @@ final class NodeProblems {
           found,
           Kind.STEPPED_ASIDE,
           name,
-          "%s has stepped aside because its disk is nearly full, so the cluster has one copy fewer; free space there, and the node catches up by itself");
+          "%s has stepped aside because its disk is nearly full, so the cluster has one copy fewer; free"
+              + " up space there, and the node catches up automatically");
     }
     if (!node.isDiskFull() || name.equals(own.node())) {
       fullSinceNanos.remove(name);
@@ -127,7 +129,8 @@ final class NodeProblems {
           found,
           Kind.FULL,
           name,
-          "the disk of another node is nearly full, so Relais refuses messages that it has to store; free space on %s");
+          "the disk of another node is nearly full, so Relais refuses messages that it has to store;"
+              + " free up space on %s");
     }
     int waitMillis = node.health().diskWaitMillis();
     if (waitMillis < SLOW_DISK_MILLIS || waitMillis <= 2 * own.health().diskWaitMillis()) {
@@ -138,7 +141,7 @@ final class NodeProblems {
           new NodeProblem(
               Kind.SLOW,
               name,
-              "%s delays the other nodes, because a sync of its disk takes at least %d ms; drain it, and check its disk"
+              "%s is slowing down the other nodes, because its disk takes at least %d ms to sync; drain it, and check its disk"
                   .formatted(name, waitMillis)));
     }
   }

@@ -109,7 +109,7 @@ public final class Recovery {
     }
     if (commandsIn(tables) == 0) {
       throw new IOException(
-          "The node '%s' has no data of its cluster. Run this on a node that still has its disk"
+          "The node '%s' has no cluster data. Run this on a node that still has its disk"
               .formatted(own.node()));
     }
     if (own.phase() == Membership.Phase.CLONE) {
@@ -117,11 +117,11 @@ public final class Recovery {
           "This is a copy of a running member. Create an empty file named '%s' in its data directory, or its bridges, sources and sinks will compete with those of the cluster"
               .formatted(DataDirectory.ISOLATED));
     } else if (own.phase() != Membership.Phase.MEMBER && own.phase() != Membership.Phase.CREATING) {
-      notes.add("This node was not a full member of its cluster, so another one may have more");
+      notes.add("This node was not a full member of its cluster, so another node may have more data");
     }
     if (target.members != null && !target.node.equals(own.node())) {
       notes.add(
-          "This was the data of %s, and is now that of %s (node.id). If that is a mistake, run this again with the right configuration"
+          "This data belonged to %s, and now belongs to %s (node.id). If that is a mistake, run this again with the right configuration"
               .formatted(own.node(), target.node));
     }
     var next = new NodeFiles(work, engines);
@@ -179,7 +179,7 @@ public final class Recovery {
     LogEntry read = LogEntry.read(entry);
     boolean isSkipped = toSkip.remove(at.index());
     if (isSkipped) {
-      notes.add("Left out " + EntryApplier.name(at, read));
+      notes.add("Skipped " + EntryApplier.name(at, read));
     } else {
       entries++;
     }

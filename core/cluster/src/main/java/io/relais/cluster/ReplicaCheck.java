@@ -99,7 +99,7 @@ final class ReplicaCheck {
     }
     if (!differing().contains(from)) {
       LOG.error(
-          "After entry {}, the data of {} differs from that of this node", report.index, from);
+          "After entry {}, the data on {} differs from the data on this node", report.index, from);
     }
     differedNanos.put(from, clock.nanos());
     if (!applied.isReported && owed.size() < OWED_MAX) {

@@ -80,7 +80,7 @@ final class ReplicatedOrder implements Order {
       new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.TOO_LARGE,
-          "It does not fit in an entry of the log that the nodes share");
+          "Too large for an entry in the cluster's log");
 
   private static final Outcome NOT_FINALIZED =
       new Outcome.Refused(
@@ -269,7 +269,7 @@ final class ReplicatedOrder implements Order {
     if (toDisown == null) {
       List<String> clients = state.ownedBefore(node, incarnation);
       if (!clients.isEmpty()) {
-        LOG.info("{} clients were connected when this node last ended", clients.size());
+        LOG.info("{} clients were connected when this node last stopped", clients.size());
       }
       toDisown = AbsentNodes.disown(node, incarnation, clients).iterator();
     }
@@ -397,7 +397,7 @@ final class ReplicatedOrder implements Order {
     cancelEntryToFormerLeader();
     if (hasFetched()) {
       throw new StoreFailure(
-          "This node fell so far behind the others that it must start again from their state");
+          "This node fell so far behind the others that it must restart from their state");
     }
     if (silentMillis() > AbsentNodes.SILENCE_MAX.toMillis() && log.hasClosed()) {
       throw new StoreFailure(
@@ -423,10 +423,10 @@ final class ReplicatedOrder implements Order {
         own.replication.onLeader(now);
         LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
       } else if (isExternal) {
-        LOG.warn("The cluster's log does not answer: nothing is acknowledged until it does");
+        LOG.warn("The cluster's log is not responding: nothing is acknowledged until it responds");
       } else if (peers == null || !peers.isLogPaused()) {
         LOG.warn(
-            "No node leads the cluster: nothing is acknowledged until a majority agrees on one");
+            "The cluster has no leader: nothing is acknowledged until a majority elects one");
       }
     }
   }
@@ -676,7 +676,7 @@ final class ReplicatedOrder implements Order {
       markAsWrong(members);
     }
     throw new StoreFailure(
-        "After entry %d of the log, the data of this node differs from that of %s. Check its disk and memory. At its next start, it copies their data"
+        "After entry %d of the log, the data of this node differs from the data of %s. Check this node's disk and memory. At its next start, it copies their data"
             .formatted(entry.report().index(), String.join(" and ", majority)));
   }
 
@@ -685,7 +685,7 @@ final class ReplicatedOrder implements Order {
       members.enter(Membership.Phase.DIFFERING);
     } catch (IOException e) {
       LOG.error(
-          "This node could not mark its data as wrong. Move its data directory away before it starts again",
+          "This node could not mark its data as invalid. Move its data directory away before it starts again",
           e);
     }
   }
@@ -695,7 +695,7 @@ final class ReplicatedOrder implements Order {
   /// refused one by one.
   private void beginAgain(Proposal refused) {
     if (joined) {
-      LOG.warn("The other nodes had given this one up: its clients must connect again");
+      LOG.warn("The other nodes considered this node down: its clients must reconnect");
     }
     incarnation = nextIncarnation();
     sent = null;

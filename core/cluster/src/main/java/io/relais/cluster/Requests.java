@@ -124,7 +124,7 @@ final class Requests {
       try {
         lane.loop.execute(() -> answerEach(ofLane));
       } catch (RejectedExecutionException e) {
-        LOG.debug("A loop ended before {} answers reached it", ofLane.size());
+        LOG.debug("An event loop stopped before {} responses reached it", ofLane.size());
       }
     }
     answered.clear();
@@ -135,7 +135,7 @@ final class Requests {
       try {
         request.answer();
       } catch (RuntimeException e) { // must not hold up the answers behind it
-        LOG.error("An answer of the store is lost because of an internal error", e);
+        LOG.error("A response from the store was lost because of an internal error", e);
       }
     }
   }

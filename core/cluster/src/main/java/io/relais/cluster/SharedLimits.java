@@ -116,7 +116,7 @@ final class SharedLimits {
   }
 
   private void onChanged() {
-    LOG.info("The limits of the store are now those that all nodes have in their configuration");
+    LOG.info("The store now uses the limits that are configured on all nodes");
     mayChange = true;
   }
 }

@@ -35,7 +35,7 @@ final class StartDiagnosis {
     private static final long serialVersionUID = 1;
 
     NewCluster(String founder) {
-      super("The node '" + founder + "' begins a new cluster, which this node joins");
+      super("The node '" + founder + "' is creating a new cluster, which this node will join");
     }
   }
 
@@ -105,7 +105,7 @@ final class StartDiagnosis {
   }
 
   private String otherCluster(String node) {
-    return "The data directory %s belongs to another cluster than that of the node '%s', as after `relais cluster recover` on one of them. `relais store check` shows what each has. Stop the nodes whose data you do not want, move their data directories away, and start them again"
+    return "The data directory %s belongs to a different cluster than node '%s', which can happen after running `relais cluster recover` on one of them. `relais store check` shows what each contains. Stop the nodes whose data you do not want, move their data directories away, and start them again"
         .formatted(data(), node);
   }
 
@@ -138,7 +138,7 @@ final class StartDiagnosis {
       LOG.info(
           own.phase() == Phase.CREATING
               ? "Waiting for the other nodes to join"
-              : "Copying the data of the cluster");
+              : "Copying the cluster's data");
       return;
     }
     List<String> empty = Presence.empty(situation.others.values());

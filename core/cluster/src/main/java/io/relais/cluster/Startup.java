@@ -303,7 +303,7 @@ final class Startup {
       if (!e.isDamage()) {
         throw e;
       }
-      LOG.warn("This node cannot vote meanwhile, because its log is damaged");
+      LOG.warn("This node cannot vote in the meantime, because its log is damaged");
     }
     return Step.WITNESS;
   }
@@ -456,7 +456,7 @@ final class Startup {
             .sorted()
             .toList();
     return step == Step.COMPARE_LOGS && !contradicting.isEmpty()
-        ? "This node has applied another log than %s, as after a restore from snapshots of different times. Start the other nodes, so that a majority decides"
+        ? "This node has applied a different log than %s, which can happen after restoring snapshots taken at different times. Start the other nodes, so that a majority can decide"
             .formatted(contradicting)
         : null;
   }

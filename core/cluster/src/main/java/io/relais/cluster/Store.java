@@ -38,7 +38,7 @@ public final class Store implements AutoCloseable {
 
   /// Why a feature is refused, see [#isFinalized].
   public static final String NOT_FINALIZED =
-      "this is new in this version of Relais; upgrade all nodes, then run `relais ctl cluster finalize`";
+      "this feature is new in this version of Relais; upgrade all nodes, then run `relais ctl cluster finalize`";
 
   /// The default of `mqtt.sync-interval`.
   public static final ChangedDefault<Duration> SYNC_INTERVAL =

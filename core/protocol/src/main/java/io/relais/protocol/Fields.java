@@ -61,7 +61,7 @@ final class Fields {
     int bad = Utf8.firstBadByte(a, start, stop);
     if (bad >= 0) { // [MQTT-1.5.4-1] [MQTT-1.5.4-2] [v3:MQTT-1.5.3-1] [v3:MQTT-1.5.3-2]
       throw malformed(
-          "%s has 0x%02X as byte %d, which does not stand there in UTF-8 without U+0000"
+          "%s has 0x%02X at byte %d; it must be valid UTF-8 without U+0000"
               .formatted(what, a[bad] & 0xFF, bad - start));
     }
   }
@@ -73,7 +73,7 @@ final class Fields {
     if (wildcard >= 0) { // [MQTT-4.7.0-1] [v3:MQTT-4.7.1-1]
       throw new MalformedPacket(
           reason,
-          "%s has the wildcard '%c' as byte %d; wildcards stand in filters only"
+          "%s has the wildcard '%c' at byte %d; wildcards are only allowed in filters"
               .formatted(what, (char) a[wildcard], wildcard - start));
     }
   }
@@ -86,7 +86,7 @@ final class Fields {
         return;
       }
       if (v.isV5()) {
-        throw protocolError("The Topic Name of PUBLISH is empty and no Topic Alias stands for it");
+        throw protocolError("The Topic Name of PUBLISH is empty and there is no Topic Alias");
       }
       throw malformed("The Topic Name of PUBLISH is empty"); // [v3:MQTT-4.7.3-1]
     }
@@ -100,7 +100,7 @@ final class Fields {
     bytesEnd(a, at, end, 2, "The Packet Identifier");
     int id = unsignedShort(a, at);
     if (id == 0) { // [MQTT-2.2.1-3] [MQTT-2.2.1-4] [v3:MQTT-2.3.1-1]
-      throw malformed("The Packet Identifier of %s is 0; it is 1 to 65,535".formatted(type));
+      throw malformed("The Packet Identifier of %s is 0; it must be 1 to 65,535".formatted(type));
     }
     return id;
   }
@@ -111,14 +111,14 @@ final class Fields {
     int value = 0;
     for (int i = 0; i < 4; i++) {
       if (at + i >= end) {
-        throw malformed("%s breaks off after %d bytes".formatted(what, i));
+        throw malformed("%s is truncated after %d bytes".formatted(what, i));
       }
       byte b = a[at + i];
       value |= (b & 0x7F) << (7 * i);
       if (b >= 0) {
         if (b == 0 && i > 0) { // [MQTT-1.5.5-1]
           throw malformed(
-              "%s writes %d in %d bytes; the shortest form is the only one"
+              "%s encodes %d in %d bytes; only the shortest form is allowed"
                   .formatted(what, value, i + 1));
         }
         return value;
@@ -132,7 +132,7 @@ final class Fields {
     if (reason == null || !reason.mayStandIn(in)) {
       // [MQTT-3.2.2-8] [MQTT-3.4.2-1] [MQTT-3.5.2-1] [MQTT-3.6.2-1] [MQTT-3.7.2-1] [MQTT-3.9.3-2]
       // [MQTT-3.11.3-2] [MQTT-3.14.2-1] [MQTT-3.15.2-1]
-      throw malformed("Reason Code 0x%02X is none that %s may give".formatted(code & 0xFF, in));
+      throw malformed("Reason Code 0x%02X is not allowed in %s".formatted(code & 0xFF, in));
     }
     return reason;
   }
@@ -155,7 +155,7 @@ final class Fields {
     while (at < end) {
       Property property = property(a[at], in, will, from);
       if ((seen & bit(property)) != 0 && !mayRepeat(property, in)) {
-        throw protocolError("%s stands more than once in %s".formatted(property, where(in, will)));
+        throw protocolError("%s appears more than once in %s".formatted(property, where(in, will)));
       }
       seen |= bit(property);
       int value = at + 1;
@@ -167,7 +167,7 @@ final class Fields {
     if ((seen & bit(Property.AUTHENTICATION_DATA)) != 0
         && (seen & bit(Property.AUTHENTICATION_METHOD)) == 0) {
       throw protocolError(
-          "AUTHENTICATION_DATA stands in %s without AUTHENTICATION_METHOD".formatted(in));
+          "AUTHENTICATION_DATA appears in %s without AUTHENTICATION_METHOD".formatted(in));
     }
     return seen;
   }
@@ -180,10 +180,10 @@ final class Fields {
       throws MalformedPacket {
     Property property = Property.of(id); // identifiers of several bytes are none that exist
     if (property == null) {
-      throw malformed("0x%02X is no property of MQTT 5.0".formatted(id & 0xFF));
+      throw malformed("0x%02X is not an MQTT 5.0 property".formatted(id & 0xFF));
     }
     if (will ? !property.mayStandInWill() : !property.mayStandIn(in)) {
-      throw malformed("%s may not stand in %s".formatted(property, where(in, will)));
+      throw malformed("%s is not allowed in %s".formatted(property, where(in, will)));
     }
     boolean wrongSide =
         switch (property) {
@@ -195,7 +195,7 @@ final class Fields {
           default -> false;
         };
     if (wrongSide) {
-      throw protocolError("%s may not stand in %s of a %s".formatted(property, in, from));
+      throw protocolError("%s is not allowed in %s from a %s".formatted(property, in, from));
     }
     return property;
   }
@@ -215,7 +215,7 @@ final class Fields {
       case BYTE -> {
         int stop = bytesEnd(a, at, end, 1, what);
         if (a[at] != 0 && a[at] != 1) { // each byte property of the standard is a flag
-          throw protocolError("%s is %d; it is 0 or 1".formatted(what, a[at] & 0xFF));
+          throw protocolError("%s is %d; it must be 0 or 1".formatted(what, a[at] & 0xFF));
         }
         yield stop;
       }
@@ -223,10 +223,10 @@ final class Fields {
         int stop = bytesEnd(a, at, end, 2, what);
         if (unsignedShort(a, at) == 0) {
           if (property == Property.TOPIC_ALIAS) { // [MQTT-3.3.2-8]
-            throw new MalformedPacket(TOPIC_ALIAS_INVALID, "TOPIC_ALIAS is 0; it is 1 to 65,535");
+            throw new MalformedPacket(TOPIC_ALIAS_INVALID, "TOPIC_ALIAS is 0; it must be 1 to 65,535");
           }
           if (property == Property.RECEIVE_MAXIMUM) {
-            throw protocolError("RECEIVE_MAXIMUM is 0; it is 1 to 65,535");
+            throw protocolError("RECEIVE_MAXIMUM is 0; it must be 1 to 65,535");
           }
         }
         yield stop;
@@ -234,14 +234,14 @@ final class Fields {
       case FOUR_BYTES -> {
         int stop = bytesEnd(a, at, end, 4, what);
         if (property == Property.MAXIMUM_PACKET_SIZE && unsignedInt(a, at) == 0) {
-          throw protocolError("MAXIMUM_PACKET_SIZE is 0; it is at least 1");
+          throw protocolError("MAXIMUM_PACKET_SIZE is 0; it must be at least 1");
         }
         yield stop;
       }
       case VARIABLE -> {
         int value = variable(a, at, end, what);
         if (value == 0) { // the only one of this kind is the subscription identifier
-          throw protocolError("%s is 0; it is 1 to 268,435,455".formatted(what));
+          throw protocolError("%s is 0; it must be 1 to 268,435,455".formatted(what));
         }
         yield at + PacketEncoder.variableSize(value);
       }
@@ -249,7 +249,7 @@ final class Fields {
         int stop = stringEnd(a, at, end, what); // [MQTT-3.3.2-13] [MQTT-3.3.2-19]
         if (property == Property.RESPONSE_TOPIC) {
           if (stop == at + 2) { // [MQTT-4.7.3-1]
-            throw protocolError("RESPONSE_TOPIC is empty; a topic has at least one character");
+            throw protocolError("RESPONSE_TOPIC is empty; a topic must have at least one character");
           }
           checkNoWildcard(a, at + 2, stop, PROTOCOL_ERROR, what); // [MQTT-3.3.2-14]
         }

@@ -19,7 +19,7 @@ public record Mount(String prefix) {
   public static @Nullable String problem(String prefix) {
     return prefix.length() <= LENGTH_MAX && prefix.matches("[^$+#%]*/") && Topics.isPortable(prefix)
         ? null
-        : "is '%s'; write up to %d characters that end with /, without + # $ and %%, like acme/"
+        : "is '%s'; use up to %d characters ending in /, without + # $ or %%, like acme/"
             .formatted(prefix, LENGTH_MAX);
   }
 

@@ -52,14 +52,14 @@ public final class PacketDecoder {
       if (b >= 0) {
         if (b == 0 && i > 0) { // [MQTT-1.5.5-1]
           throw malformed(
-              "The Remaining Length %d is written in %d bytes; the shortest form is the only one"
+              "The Remaining Length %d is encoded in %d bytes; only the shortest form is allowed"
                   .formatted(remaining, i + 1));
         }
         int length = 2 + i + remaining;
         if (length > maximumPacketSize) {
           throw new MalformedPacket(
               ReasonCode.PACKET_TOO_LARGE,
-              "A packet of %d bytes is announced; the maximum is %d"
+              "The header declares a packet of %d bytes; the maximum is %d"
                   .formatted(length, maximumPacketSize));
         }
         return length;
@@ -70,7 +70,7 @@ public final class PacketDecoder {
 
   private static void checkHeaderByte(ProtocolVersion v, byte header) throws MalformedPacket {
     if ((header & 0xF0) == 0) {
-      throw malformed("The packet type is 0, which no packet has");
+      throw malformed("The packet type is 0, which is reserved");
     }
     PacketType type = type(header);
     int flags = header & 0x0F;
@@ -79,7 +79,7 @@ public final class PacketDecoder {
       case CONNECT -> {}
       case PUBLISH -> {
         if ((flags & 0x06) == 0x06) { // [MQTT-3.3.1-4] [v3:MQTT-3.3.1-4]
-          throw malformed("The QoS of PUBLISH is 3; it is 0, 1 or 2");
+          throw malformed("The QoS of PUBLISH is 3; it must be 0, 1 or 2");
         }
         if ((flags & 0x0E) == 0x08 && !lenient) { // [MQTT-3.3.1-2] [v3:MQTT-3.3.1-2]
           throw malformed("PUBLISH has DUP set at QoS 0");
@@ -96,7 +96,7 @@ public final class PacketDecoder {
       case AUTH -> {
         if (v != MQTT_5) {
           throw malformed(
-              "The packet type is 15, which no packet of MQTT %s has".formatted(v.label()));
+              "The packet type is 15, which is reserved in MQTT %s".formatted(v.label()));
         }
         if (flags != 0) { // [MQTT-3.15.1-1]
           throw wrongFlags(type, flags, 0);
@@ -112,7 +112,7 @@ public final class PacketDecoder {
   }
 
   private static MalformedPacket wrongFlags(PacketType type, int flags, int right) {
-    return malformed("The flags of %s are 0x%X; they are 0x%X".formatted(type, flags, right));
+    return malformed("The flags of %s are 0x%X; they must be 0x%X".formatted(type, flags, right));
   }
 
   private static PacketType type(byte header) {
@@ -188,7 +188,7 @@ public final class PacketDecoder {
     if (next == end || !v.isV5()) {
       if (next != end) {
         throw malformed(
-            "%d bytes stand after the Packet Identifier of %s".formatted(end - next, type));
+            "%d unexpected bytes follow the Packet Identifier of %s".formatted(end - next, type));
       }
       into.onAck(type, id, 0);
       into.onProperties(a, end, end);
@@ -204,7 +204,7 @@ public final class PacketDecoder {
     next += PacketEncoder.variableSize(length);
     if (Fields.bytesEnd(a, next, end, length, "The properties") != end) {
       throw malformed(
-          "%d bytes stand after the properties of %s".formatted(end - next - length, type));
+          "%d unexpected bytes follow the properties of %s".formatted(end - next - length, type));
     }
     Fields.checkProperties(a, next, end, type, false, Sender.CLIENT, null);
     into.onProperties(a, next, end);
@@ -229,7 +229,7 @@ public final class PacketDecoder {
     int length = frameLength(v, a, at, end, Integer.MAX_VALUE);
     if (length == 0 || length != end - at) {
       throw malformed(
-          "The fixed header announces %d bytes in all, but the packet has %d"
+          "The fixed header declares %d bytes in total, but the packet has %d"
               .formatted(length, end - at));
     }
     return afterVariable(a, at + 1);
@@ -291,7 +291,7 @@ public final class PacketDecoder {
           case PUBLISH, PUBACK, PUBREC, PUBREL, PUBCOMP, AUTH -> true;
         };
     if (!allowed) {
-      throw protocolError("A %s sends no %s in MQTT %s".formatted(from, type, v.label()));
+      throw protocolError("A %s must not send %s in MQTT %s".formatted(from, type, v.label()));
     }
   }
 
@@ -309,7 +309,7 @@ public final class PacketDecoder {
     int flags = in.unsignedByte("The Connect Flags");
     if ((flags & 0x01) != 0 && !lenient) { // [MQTT-3.1.2-3] [v3:MQTT-3.1.2-3] [MQIsdp-7]
       throw malformed(
-          "Bit 0 of the Connect Flags (0x%02X) is 1; it is reserved and 0".formatted(flags));
+          "Bit 0 of the Connect Flags (0x%02X) is 1; it is reserved and must be 0".formatted(flags));
     }
     int keepAlive = in.unsignedShort("The Keep Alive");
     Properties properties =
@@ -320,14 +320,14 @@ public final class PacketDecoder {
     if (clientId.isEmpty() && (lenient || (v == ProtocolVersion.MQTT_3_1_1 && !cleanStart))) {
       throw new MalformedPacket( // [v3:MQTT-3.1.3-7] [v3:MQTT-3.1.3-8] [MQIsdp-2]
           ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
-          "The Client Identifier is empty, which MQTT %s allows %s"
-              .formatted(v.label(), lenient ? "never" : "with Clean Session 1 only"));
+          "The Client Identifier is empty, which MQTT %s %s"
+              .formatted(v.label(), lenient ? "does not allow" : "allows only with Clean Session 1"));
     }
     Packet.Will will = will(v, from, flags, in);
     boolean hasUsername = (flags & 0x80) != 0;
     boolean hasPassword = (flags & 0x40) != 0;
     if (hasPassword && !hasUsername && !v.isV5()) { // [v3:MQTT-3.1.2-22]
-      throw malformed("The Password Flag is 1 and the User Name Flag 0; 3.x needs both");
+      throw malformed("The Password Flag is 1 but the User Name Flag is 0; in MQTT 3.x, a password requires a user name");
     }
     // [MQIsdp-6]: strings may be missing although their flags are set. The Remaining Length
     // decides. [MQTT-3.1.2-17] [MQTT-3.1.2-19] [v3:MQTT-3.1.2-19] [v3:MQTT-3.1.2-21]
@@ -350,7 +350,7 @@ public final class PacketDecoder {
     }
     throw new MalformedPacket( // [MQIsdp-1]
         ReasonCode.UNSUPPORTED_PROTOCOL_VERSION,
-        "The Protocol Name has %d characters and the level is 0x%02X; spoken are MQIsdp 3, MQTT 4 and MQTT 5"
+        "The Protocol Name has %d characters and the level is 0x%02X; the supported protocols are MQIsdp 3, MQTT 4 and MQTT 5"
             .formatted(name.length(), level));
   }
 
@@ -367,7 +367,7 @@ public final class PacketDecoder {
       return null;
     }
     if (qos == 3) { // [MQTT-3.1.2-12] [v3:MQTT-3.1.2-14] [MQIsdp-8]
-      throw malformed("The Will QoS is 3; it is 0, 1 or 2");
+      throw malformed("The Will QoS is 3; it must be 0, 1 or 2");
     }
     // [MQTT-3.1.2-9] [v3:MQTT-3.1.2-9]
     Properties properties =
@@ -448,7 +448,7 @@ public final class PacketDecoder {
     }
     if (flags > 1) { // [MQTT-3.2.2-1]
       throw malformed(
-          "The Connect Acknowledge Flags are 0x%02X; bits 7 to 1 are 0".formatted(flags));
+          "The Connect Acknowledge Flags are 0x%02X; bits 7 to 1 must be 0".formatted(flags));
     }
     ReasonCode reason;
     if (v.isV5()) {
@@ -456,13 +456,13 @@ public final class PacketDecoder {
     } else {
       ReasonCode known = ReasonCode.ofConnackV3(code);
       if (known == null) {
-        throw malformed("The Return Code of CONNACK is %d; it is 0 to 5".formatted(code));
+        throw malformed("The Return Code of CONNACK is %d; it must be 0 to 5".formatted(code));
       }
       reason = known;
     }
     if (flags == 1 && reason != ReasonCode.SUCCESS) { // [MQTT-3.2.2-6] [v3:MQTT-3.2.2-4]
       throw protocolError(
-          "CONNACK has Session Present 1 with %s; it is 0 on refusal".formatted(reason));
+          "CONNACK has Session Present 1 with %s; it must be 0 on refusal".formatted(reason));
     }
     return new Packet.Connack(flags == 1, reason, propertiesOf(PacketType.CONNACK, v, from, in));
   }
@@ -483,7 +483,7 @@ public final class PacketDecoder {
     }
     if (subscriptions.isEmpty() && v != MQTT_3_1) {
       // [MQTT-3.8.3-2] [v3:MQTT-3.8.3-3] [MQIsdp-14]
-      throw protocolError("SUBSCRIBE has no Topic Filter; it has at least one");
+      throw protocolError("SUBSCRIBE has no Topic Filter; it must have at least one");
     }
     return new Packet.Subscribe(id, properties, subscriptions);
   }
@@ -498,17 +498,17 @@ public final class PacketDecoder {
         };
     if ((options & reserved) != 0) {
       throw malformed(
-          "The Subscription Options are 0x%02X; reserved bits are 0".formatted(options));
+          "The Subscription Options are 0x%02X; reserved bits must be 0".formatted(options));
     }
     int qos = options & 0x03;
     int retainHandling = v.isV5() ? options >> 4 & 0x03 : 0;
     if (qos == 3) {
       throw v.isV5()
-          ? protocolError("The QoS in the Subscription Options is 3; it is 0, 1 or 2")
-          : malformed("The requested QoS is 3; it is 0, 1 or 2");
+          ? protocolError("The QoS in the Subscription Options is 3; it must be 0, 1 or 2")
+          : malformed("The requested QoS is 3; it must be 0, 1 or 2");
     }
     if (retainHandling == 3) {
-      throw protocolError("The Retain Handling in the Subscription Options is 3; it is 0 to 2");
+      throw protocolError("The Retain Handling in the Subscription Options is 3; it must be 0 to 2");
     }
     boolean noLocal = v.isV5() && (options & 0x04) != 0;
     if (noLocal && filter.startsWith(SubscriptionFilter.SHARE_PREFIX)) { // [MQTT-3.8.3-4]
@@ -533,12 +533,12 @@ public final class PacketDecoder {
             case MQTT_5 -> true;
           };
       if (!known) {
-        throw malformed("SUBACK of MQTT %s has no code 0x%02X".formatted(v.label(), reason.code()));
+        throw malformed("SUBACK in MQTT %s does not allow code 0x%02X".formatted(v.label(), reason.code()));
       }
       reasons.add(reason);
     }
     if (reasons.isEmpty() && v != MQTT_3_1) {
-      throw protocolError("SUBACK has no code; it has one for each Topic Filter");
+      throw protocolError("SUBACK has no code; it must have one for each Topic Filter");
     }
     return new Packet.Suback(id, properties, reasons);
   }
@@ -552,7 +552,7 @@ public final class PacketDecoder {
       filters.add(in.string("A Topic Filter of UNSUBSCRIBE"));
     }
     if (filters.isEmpty() && v != MQTT_3_1) { // [MQTT-3.10.3-2] [v3:MQTT-3.10.3-2]
-      throw protocolError("UNSUBSCRIBE has no Topic Filter; it has at least one");
+      throw protocolError("UNSUBSCRIBE has no Topic Filter; it must have at least one");
     }
     return new Packet.Unsubscribe(id, properties, filters);
   }
@@ -566,7 +566,7 @@ public final class PacketDecoder {
       reasons.add(in.reason(PacketType.UNSUBACK));
     }
     if (reasons.isEmpty() && v.isV5()) {
-      throw protocolError("UNSUBACK has no Reason Code; it has one for each Topic Filter");
+      throw protocolError("UNSUBACK has no Reason Code; it must have one for each Topic Filter");
     }
     return new Packet.Unsuback(id, properties, reasons);
   }
@@ -578,7 +578,7 @@ public final class PacketDecoder {
     }
     ReasonCode reason = in.reason(PacketType.DISCONNECT);
     if (reason == ReasonCode.DISCONNECT_WITH_WILL && from == Sender.SERVER) {
-      throw protocolError("A server sends no DISCONNECT with DISCONNECT_WITH_WILL");
+      throw protocolError("A server must not send DISCONNECT with DISCONNECT_WITH_WILL");
     }
     Properties properties =
         in.atEnd() ? Properties.NONE : in.properties(PacketType.DISCONNECT, false, from);
@@ -593,7 +593,7 @@ public final class PacketDecoder {
         (reason == ReasonCode.SUCCESS && from == Sender.CLIENT)
             || (reason == ReasonCode.REAUTHENTICATE && from == Sender.SERVER);
     if (wrongSide) { // [MQTT-3.15.2-1] names the sender of each
-      throw protocolError("A %s sends no AUTH with %s".formatted(from, reason));
+      throw protocolError("A %s must not send AUTH with %s".formatted(from, reason));
     }
     if (empty) {
       return new Packet.Auth(reason, Properties.NONE);

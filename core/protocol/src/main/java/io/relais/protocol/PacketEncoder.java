@@ -165,7 +165,7 @@ public final class PacketEncoder {
         };
     if (length > REMAINING_LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "A %s of %d bytes after the fixed header cannot be written; the most is %d"
+          "A %s of %d bytes after the fixed header cannot be written; the limit is %d"
               .formatted(p.type(), length, REMAINING_LENGTH_MAX));
     }
     return (int) length;
@@ -214,7 +214,7 @@ public final class PacketEncoder {
     int code = v.isV5() ? reason.code() : reason.connackCodeV3();
     if (code < 0) { // [v3:MQTT-3.2.2-6]
       throw new IllegalArgumentException(
-          "No CONNACK of MQTT %s says %s; the connection is closed without one"
+          "CONNACK in MQTT %s has no code for %s; the connection must be closed without a CONNACK"
               .formatted(v.label(), reason));
     }
     return code;
@@ -227,7 +227,7 @@ public final class PacketEncoder {
     }
     if (v == ProtocolVersion.MQTT_3_1) {
       throw new IllegalArgumentException(
-          "No SUBACK of MQTT 3.1 says " + reason + "; it gives a QoS for each filter");
+          "SUBACK in MQTT 3.1 has no code for " + reason + "; it must grant a QoS for each filter");
     }
     return ReasonCode.UNSPECIFIED_ERROR.code(); // [v3:MQTT-3.9.3-2]
   }
@@ -298,7 +298,7 @@ public final class PacketEncoder {
     }
     if (sum > REMAINING_LENGTH_MAX) {
       throw new IllegalArgumentException(
-          "Properties of %d bytes cannot be written; the most is %d"
+          "Properties of %d bytes cannot be written; the limit is %d"
               .formatted(sum, REMAINING_LENGTH_MAX));
     }
     return (int) sum;
@@ -339,7 +339,7 @@ public final class PacketEncoder {
   private static int lengthField(int length, String what) {
     if (length > 0xFFFF) { // [MQTT-4.7.3-3] [v3:MQTT-4.7.3-3]
       throw new IllegalArgumentException(
-          "A %s of %d bytes cannot be written; the most is 65535".formatted(what, length));
+          "A %s of %d bytes cannot be written; the limit is 65535".formatted(what, length));
     }
     return length;
   }

@@ -78,7 +78,7 @@ final class Reader {
 
   void expectEnd(PacketType type) throws MalformedPacket {
     if (at != end) {
-      throw malformed("%d bytes stand after the last field of %s".formatted(end - at, type));
+      throw malformed("%d unexpected bytes follow the last field of %s".formatted(end - at, type));
     }
   }
 }

@@ -140,7 +140,7 @@ public enum ReasonCode {
       case 0 -> SUCCESS;
       case 1 -> GRANTED_QOS_1;
       case 2 -> GRANTED_QOS_2;
-      default -> throw new IllegalArgumentException("QoS is 0, 1 or 2, not " + qos);
+      default -> throw new IllegalArgumentException("QoS must be 0, 1 or 2, not " + qos);
     };
   }
 }

@@ -52,14 +52,14 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
   private static SubscriptionFilter parseShared(String text) throws MalformedPacket {
     int slash = text.indexOf('/', SHARE_PREFIX.length());
     if (slash < 0) { // [MQTT-4.8.2-2]
-      throw invalid("A shared filter is $share/<group>/<filter>; no filter follows the group");
+      throw invalid("A shared filter must be $share/<group>/<filter>; no filter follows the group");
     }
     String group = text.substring(SHARE_PREFIX.length(), slash);
     if (group.isEmpty()) { // [MQTT-4.8.2-1]
-      throw invalid("The group of a shared filter has at least one character");
+      throw invalid("The group of a shared filter must have at least one character");
     }
     if (group.indexOf('+') >= 0 || group.indexOf('#') >= 0) { // [MQTT-4.8.2-2]
-      throw invalid("The group of a shared filter has no '+' and no '#'");
+      throw invalid("The group of a shared filter must not contain '+' or '#'");
     }
     return checked(Kind.SHARED, group, text.substring(slash + 1), text);
   }

@@ -20,7 +20,7 @@ public final class Topics {
     }
     for (int i = 0; i < topic.length(); i++) {
       if (topic.charAt(i) == '+' || topic.charAt(i) == '#') { // [MQTT-4.7.0-1] [v3:MQTT-4.7.1-1]
-        return "A topic has no wildcards, but '%c' stands at index %d"
+        return "A topic must not contain wildcards, but there is a '%c' at index %d"
             .formatted(topic.charAt(i), i);
       }
     }
@@ -42,10 +42,10 @@ public final class Topics {
       boolean begins = i == 0 || filter.charAt(i - 1) == '/';
       boolean ends = i == filter.length() - 1 || filter.charAt(i + 1) == '/';
       if (!begins || !ends) { // [MQTT-4.7.1-1] [MQTT-4.7.1-2] [v3:MQTT-4.7.1-2] [v3:MQTT-4.7.1-3]
-        return "'%c' fills a whole level of a filter, but shares one at index %d".formatted(c, i);
+        return "'%c' must occupy a whole level of a filter, but is only part of a level at index %d".formatted(c, i);
       }
       if (c == '#' && i != filter.length() - 1) { // [MQTT-4.7.1-1] [v3:MQTT-4.7.1-2]
-        return "'#' is the last level of a filter, but levels follow the one at index " + i;
+        return "'#' must be the last level of a filter, but more levels follow the '#' at index " + i;
       }
     }
     return null;
@@ -53,19 +53,19 @@ public final class Topics {
 
   private static @Nullable String problemWithText(String text, String what) {
     if (text.isEmpty()) { // [MQTT-4.7.3-1] [v3:MQTT-4.7.3-1]
-      return what + " has at least one character, and this one is empty";
+      return what + " must not be empty";
     }
     int nul = text.indexOf('\0');
     if (nul >= 0) { // [MQTT-4.7.3-2] [v3:MQTT-4.7.3-2]
-      return what + " has no U+0000, but one stands at index " + nul;
+      return what + " must not contain U+0000, found at index " + nul;
     }
     try {
       int bytes = Utf8.length(text);
       return bytes <= 0xFFFF // [MQTT-4.7.3-3] [v3:MQTT-4.7.3-3]
           ? null
-          : what + " has at most 65535 bytes of UTF-8, and this one has " + bytes;
+          : what + " can have at most 65535 bytes of UTF-8, but this one has " + bytes;
     } catch (IllegalArgumentException halfAPair) {
-      return what + " is written in UTF-8: " + halfAPair.getMessage();
+      return what + " must be valid UTF-8: " + halfAPair.getMessage();
     }
   }
 

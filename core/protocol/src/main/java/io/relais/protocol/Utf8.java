@@ -101,7 +101,7 @@ final class Utf8 {
         i++;
       } else {
         throw new IllegalArgumentException(
-            "Half a surrogate pair (U+%04X) stands at index %d; UTF-8 has no bytes for it"
+            "The unpaired surrogate (U+%04X) at index %d cannot be encoded in UTF-8"
                 .formatted((int) c, i));
       }
     }

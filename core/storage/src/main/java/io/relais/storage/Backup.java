@@ -135,13 +135,13 @@ public final class Backup {
     try (var zip = new ZipInputStream(from)) {
       ZipEntry head = zip.getNextEntry();
       if (head == null || !head.getName().equals(HEAD)) {
-        throw new IOException("This is not a backup of Relais: it does not begin with " + HEAD);
+        throw new IOException("This is not a Relais backup: it does not begin with " + HEAD);
       }
       String said = new String(zip.readNBytes(HEAD_BYTES_MAX), US_ASCII);
       format = StoreFormat.parse(said);
       if (format.isEmpty()) {
         throw new IOException(
-            "The backup has the format '%s', this version of Relais knows '%s'"
+            "The backup has the format '%s', but this version of Relais supports '%s'"
                 .formatted(said.strip(), HEAD_TEXT.strip()));
       }
       boolean whole = false;

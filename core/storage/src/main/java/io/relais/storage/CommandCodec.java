@@ -339,7 +339,7 @@ public final class CommandCodec {
       case DROP_DOCUMENT -> new Command.DropDocument(from.string(), from.string());
       default ->
           throw new StoreFailure(
-              "A command of the unknown kind " + kind + ": a newer version has written it");
+              "A command has the unknown type " + kind + ": it was written by a newer version");
     };
   }
 
@@ -440,7 +440,7 @@ public final class CommandCodec {
   private static Command.Parting parting(int ordinal) {
     Command.Parting[] all = Command.Parting.values();
     if (ordinal >= all.length) {
-      throw new StoreFailure("A client left in an unknown way: " + ordinal);
+      throw new StoreFailure("Unknown type of client disconnect: " + ordinal);
     }
     return all[ordinal];
   }
@@ -475,7 +475,7 @@ public final class CommandCodec {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new StoreFailure("A command has the filter '" + text + "'", e);
+      throw new StoreFailure("A command has the invalid filter '" + text + "'", e);
     }
   }
 

@@ -116,7 +116,7 @@ public final class DataDirectory implements AutoCloseable {
   ///   be read or written. The message says why
   public static DataDirectory open(Path path, TableEngine engine) throws IOException {
     PrivateFiles.createFolder(path);
-    return open(path, engine, "give this node another one with --set data=DIR");
+    return open(path, engine, "give this node a different directory with --set data=DIR");
   }
 
   /// Keeps earlier versions from opening a data directory. Call it before the directory can get
@@ -170,9 +170,9 @@ public final class DataDirectory implements AutoCloseable {
     boolean isData =
         Stream.of("format", "state", IMPORTING).anyMatch(name -> Files.exists(path.resolve(name)));
     if (!isData) {
-      throw new IOException("There is no data of Relais in " + path.toAbsolutePath().normalize());
+      throw new IOException("There is no Relais data in " + path.toAbsolutePath().normalize());
     }
-    return open(path, engine, "end it first");
+    return open(path, engine, "stop it first");
   }
 
   /// Opens a missing or empty directory for an import, and deletes what an interrupted import has
@@ -183,7 +183,7 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory openToFill(Path path, TableEngine engine) throws IOException {
     PrivateFiles.createFolder(path);
     requireEmpty(path);
-    FileChannel channel = lock(path, "end it first");
+    FileChannel channel = lock(path, "stop it first");
     var directory = new DataDirectory(path, engine, channel, null);
     try {
       requireEmpty(path);
@@ -202,7 +202,7 @@ public final class DataDirectory implements AutoCloseable {
         boolean isImported = name.equals(HISTORY) && Files.exists(path.resolve(IMPORTING));
         if (!isImported && !Set.of(LOCK, IMPORTING, LOST_AND_FOUND).contains(name)) {
           throw new IOException(
-              "The directory %s is not empty (%s is there); an import needs one that is empty or missing"
+              "The directory %s is not empty (it contains %s); an import needs a new or empty directory"
                   .formatted(path.toAbsolutePath().normalize(), name));
         }
       }
@@ -257,7 +257,7 @@ public final class DataDirectory implements AutoCloseable {
       }
       boolean wasOpen = PrivateFiles.close(path.resolve("state"));
       return isOurs && PrivateFiles.close(path) || wasOpen
-          ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, use chmod 750 for it and for 'state'"
+          ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, run chmod 750 on the directory and on 'state'"
               .formatted(path.toAbsolutePath().normalize())
           : null;
     } catch (IOException e) { // the owner is somebody else: of a volume, for example
@@ -307,7 +307,7 @@ public final class DataDirectory implements AutoCloseable {
     if (!Files.exists(file)) {
       if (Files.exists(path.resolve("state/CURRENT"))) {
         throw new IOException(
-            "The data directory %s has a store but no file 'format', which says what it is; restore it from a backup"
+            "The data directory %s has a store but no 'format' file to identify it; restore it from a backup"
                 .formatted(path.toAbsolutePath().normalize()));
       }
       PrivateFiles.write(file, StoreFormat.line(StoreFormat.OLDEST)); // see #raiseFormat
@@ -321,7 +321,7 @@ public final class DataDirectory implements AutoCloseable {
     OptionalInt format = StoreFormat.parse(said);
     if (format.isEmpty()) {
       throw new IOException(
-          "The data directory %s has the format '%s', this version of Relais knows '%s'; start it with the version that wrote it"
+          "The data directory %s has the format '%s', but this version of Relais supports '%s'; start it with the version that wrote it"
               .formatted(
                   path.toAbsolutePath().normalize(),
                   said.strip(),

@@ -65,7 +65,7 @@ final class DelayedMessages {
       return new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.STORE_FULL,
-          "The limit of " + most + " delayed messages or of bytes is reached");
+          "The limit of " + most + " delayed messages, or the byte limit, is reached");
     }
     if (receiver != null) {
       sessions.receive(receiver, c.receivedId());

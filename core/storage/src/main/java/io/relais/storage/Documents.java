@@ -114,7 +114,7 @@ public final class Documents {
     }
     long more = bytes(c.id(), c.content()) - bytes(c.id(), before);
     if (more > 0 && Math.ceilDiv(bytes(c.collection()) + more, shares) > collectionBytesMax) {
-      return Usage.noMemoryFor("documents of '" + c.collection() + "'");
+      return Usage.noMemoryFor("documents in '" + c.collection() + "'");
     }
     keep(c.collection(), c.id(), c.content());
     Keys.document(batch.key, c.collection(), c.id());

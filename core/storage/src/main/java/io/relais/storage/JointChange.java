@@ -31,7 +31,7 @@ final class JointChange {
     }
     for (Map.Entry<String, Long> one : growthByCollection.entrySet()) {
       if (documents.bytes(one.getKey()) + one.getValue() > documents.collectionBytesMax()) {
-        return Usage.noMemoryFor("documents of '" + one.getKey() + "'");
+        return Usage.noMemoryFor("documents in '" + one.getKey() + "'");
       }
     }
     steps.forEach(Runnable::run);

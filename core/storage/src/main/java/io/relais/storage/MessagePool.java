@@ -118,7 +118,7 @@ final class MessagePool {
       Keys.number(batch.key, Keys.REFERENCES, id);
       byte[] stored = batch.get();
       if (stored == null) {
-        throw new StoreFailure("Message " + id + " is referred to and is not there");
+        throw new StoreFailure("Message " + id + " is referenced but missing");
       }
       var record = new ByteReader(stored);
       int references = record.variableInt();
@@ -145,7 +145,7 @@ final class MessagePool {
     Keys.number(batch.key, Keys.POOLED, id);
     byte[] stored = batch.get();
     if (stored == null) {
-      throw new StoreFailure("Message " + id + " is referred to and is not there");
+      throw new StoreFailure("Message " + id + " is referenced but missing");
     }
     return Records.readMessage(new ByteReader(stored));
   }

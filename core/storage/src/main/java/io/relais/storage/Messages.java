@@ -156,7 +156,7 @@ final class Messages {
           DropReason.STORE_FULL,
           "The limit of "
               + usage.limits().retainedMessages()
-              + " retained messages or of bytes is reached");
+              + " retained messages, or the byte limit, is reached");
     }
     // First make room in all queues, because the way a message is stored depends on how many queues
     // get it.
@@ -322,7 +322,7 @@ final class Messages {
   private @Nullable String firstFull(
       Message message, List<Match> matches, List<SharedQueue> groups) {
     if (!usage.hasRoomFor(message)) {
-      return "The limit of " + usage.limits().totalBytes() + " bytes in all is reached";
+      return "The limit of " + usage.limits().totalBytes() + " bytes in total is reached";
     }
     for (Match match : matches) {
       StoredSession session = sessions.get(match.clientId);

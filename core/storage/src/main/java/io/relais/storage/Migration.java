@@ -49,7 +49,7 @@ final class Migration {
     } catch (IOException | StoreFailure e) {
       discard();
       throw new IOException(
-          "The data directory %s has an old format, and a copy in the new one cannot be made there: %s. Its data is unchanged; make room on the disk or repair it, and try again"
+          "The data directory %s has an old format, and a copy in the new format cannot be created there: %s. Its data is unchanged; make room on the disk or repair it, and try again"
               .formatted(directory.toAbsolutePath().normalize(), e.getMessage()),
           e);
     }

@@ -59,7 +59,7 @@ public final class PublishedMessages {
     if (message.isUtf8()
         && !Arrays.equals(payload, message.text().getBytes(UTF_8))
         && (before == null || !Arrays.equals(payload, before.payload()))) {
-      throw new IllegalArgumentException("The payload is marked as UTF-8, but is none");
+      throw new IllegalArgumentException("The payload is marked as UTF-8, but is not valid UTF-8");
     }
     Duration expiry = message.expiry();
     if (message.isUtf8()
@@ -122,7 +122,7 @@ public final class PublishedMessages {
   /// With its length and the ID of its property.
   private static long textBytes(String text) {
     if (text.indexOf('\0') >= 0) {
-      throw new IllegalArgumentException("A property contains the character 0");
+      throw new IllegalArgumentException("A property contains a null character (U+0000)");
     }
     return 3L + text.getBytes(UTF_8).length;
   }

@@ -23,7 +23,7 @@ public final class Records {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new StoreFailure("The store has the filter '" + text + "'", e);
+      throw new StoreFailure("The store has the invalid filter '" + text + "'", e);
     }
   }
 
@@ -256,7 +256,7 @@ public final class Records {
       }
       case 'y' -> new Command.Due.DelayedDue(at, number);
       case 'r' -> new Command.Due.RetainedExpired(from.string(), at, number);
-      default -> throw new StoreFailure("Something unknown is due: " + kind);
+      default -> throw new StoreFailure("Unknown type of scheduled event: " + kind);
     };
   }
 }

@@ -110,7 +110,7 @@ final class SessionLifecycle {
       return null;
     }
     if (!usage.hasPersistentSessionLeft()) {
-      return "%d sessions are kept, which is the most (limits.sessions)"
+      return "%d sessions are stored, which is the limit (limits.sessions)"
           .formatted(usage.limits().sessions());
     }
     return usage.hasHeapForSession(c.clientId()) ? null : "there is no memory for more sessions";

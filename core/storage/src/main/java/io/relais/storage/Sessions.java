@@ -69,7 +69,7 @@ final class Sessions {
   private static StoredSession ofQueue(Map<Long, StoredSession> byQueue, long queue) {
     StoredSession session = byQueue.get(queue);
     if (session == null) {
-      throw new StoreFailure("Queue " + queue + " has records and belongs to no session");
+      throw new StoreFailure("Queue " + queue + " has records but belongs to no session");
     }
     return session;
   }
@@ -120,7 +120,7 @@ final class Sessions {
     return new Outcome.Refused(
         ReasonCode.SESSION_TAKEN_OVER,
         DropReason.SESSION_ENDED,
-        "The session of client '" + clientId + "' has moved on");
+        "The session of client '" + clientId + "' has been taken over or has ended");
   }
 
   /// All clients whose sessions an older incarnation of a node owns.

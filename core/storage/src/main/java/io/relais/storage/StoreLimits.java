@@ -32,7 +32,7 @@ public record StoreLimits(
 
   public StoreLimits {
     if (queueMessages < 1 || queueBytes < 1 || totalBytes < 1 || sessions < 1) {
-      throw new IllegalArgumentException("Limits of queues, bytes and sessions are at least 1");
+      throw new IllegalArgumentException("Queue, byte and session limits must be at least 1");
     }
   }
 
@@ -122,7 +122,7 @@ public record StoreLimits(
           from.variableInt(),
           from.variable());
     } catch (IllegalArgumentException e) {
-      throw new StoreFailure("The stored limits are wrong: " + e.getMessage(), e);
+      throw new StoreFailure("The stored limits are invalid: " + e.getMessage(), e);
     }
   }
 

@@ -60,7 +60,7 @@ final class Subscriptions {
           StoredSession session = sessions.get(clientId);
           if (session == null) {
             throw new StoreFailure(
-                "Client '%s' has the subscription '%s' and no session".formatted(clientId, filter));
+                "Client '%s' has the subscription '%s' but no session".formatted(clientId, filter));
           }
           restore(
               session,

@@ -85,7 +85,7 @@ final class Wills {
     Keys.text(batch.key, Keys.WILL, session.clientId);
     byte[] stored = batch.get();
     if (stored == null) {
-      throw new StoreFailure("Client '" + session.clientId + "' has lost its will");
+      throw new StoreFailure("The will of client '" + session.clientId + "' is missing");
     }
     return Records.readWill(new ByteReader(stored));
   }

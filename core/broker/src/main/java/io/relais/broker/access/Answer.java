@@ -9,7 +9,7 @@ public sealed interface Answer {
   Answer ABSTAIN = new Abstain();
 
   /// The client has disconnected before it was checked.
-  Answer LEFT = new Refuse(ReasonCode.UNSPECIFIED_ERROR, "the client has left");
+  Answer LEFT = new Refuse(ReasonCode.UNSPECIFIED_ERROR, "the client has disconnected");
 
   /// The login was not looked at. The node asks again while the client has time left, which it does
   /// after no other refusal.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// get the answer that the server is busy.
 public final class Authentication {
   /// Why a login is refused while the sources of a new listener are not in place yet.
-  public static final String LISTENER_OPENING = "the listener is just opening";
+  public static final String LISTENER_OPENING = "the listener is still starting";
 
   public static final long WAITING_BYTES_MAX = 16 << 20;
 
@@ -230,7 +230,8 @@ public final class Authentication {
     return new Answer.Refuse(
         ReasonCode.NOT_AUTHORIZED,
         client.forwarded()
-            ? "it has no user name and shows a sign of a proxy, so it needs allow-anonymous: true on this listener"
+            ? "it has no user name and appears to connect through a proxy, so it needs allow-anonymous:"
+                + " true on this listener"
             : "anonymous clients are not allowed on this listener (allow-anonymous: false)");
   }
 

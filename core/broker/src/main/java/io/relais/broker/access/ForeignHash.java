@@ -80,7 +80,7 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
       // said below
     }
     throw new IllegalArgumentException(
-        "needs a number of iterations from 1 to %d".formatted(ITERATIONS_MAX));
+        "needs an iteration count from 1 to %d".formatted(ITERATIONS_MAX));
   }
 
   private static byte[] decoded(String text) {

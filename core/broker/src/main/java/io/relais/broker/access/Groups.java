@@ -56,7 +56,7 @@ public final class Groups {
       }
     }
     if (names.isEmpty() && !all.isEmpty()) {
-      throw new IllegalArgumentException("it is neither a name nor a list with names");
+      throw new IllegalArgumentException("it is neither a name nor a list of names");
     }
     String problem = problem(names);
     if (problem != null) {

@@ -14,9 +14,9 @@ record GuardedPolicy(Policy policy) implements Policy {
 
   private static Verdict ask(Supplier<Verdict> question) {
     try {
-      return requireNonNull(question.get(), "it has returned null");
+      return requireNonNull(question.get(), "it returned null");
     } catch (RuntimeException e) {
-      LOG.warn("The policy of the application has failed", e);
+      LOG.warn("The application's policy failed", e);
       return Verdict.FAILED;
     }
   }

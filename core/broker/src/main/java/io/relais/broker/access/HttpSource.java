@@ -163,7 +163,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     return switch (said.statusCode()) {
       case 200 -> judge(username, said.body());
       case 204 -> new Answer.Accept(username);
-      default -> unclear("it answered with status " + said.statusCode());
+      default -> unclear("it responded with status " + said.statusCode());
     };
   }
 
@@ -175,7 +175,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
       said = null;
     }
     if (said == null) {
-      return unclear("its answer is not a JSON object");
+      return unclear("its response is not a JSON object");
     }
     return switch (said.get("result") instanceof String text ? text : null) {
       case "allow" -> allowed(username, said);
@@ -183,27 +183,27 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
           new Answer.Refuse(
               ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the HTTP service refused this client");
       case "ignore" -> Answer.ABSTAIN;
-      case null, default -> unclear("its answer needs a result: allow, deny or ignore");
+      case null, default -> unclear("its response needs a result: allow, deny or ignore");
     };
   }
 
   private Answer allowed(@Nullable String username, Map<?, ?> said) {
     Object name = said.get("username");
     if (name != null && !(name instanceof String text && !text.isEmpty())) {
-      return unclear("the username in its answer is not a string");
+      return unclear("the username in its response is not a string");
     }
     Object acl = said.get("acl");
     Grant grant;
     try {
       grant = acl == null ? Grant.NONE : new Grant(Long.MAX_VALUE, Grant.rules(acl));
     } catch (IllegalArgumentException e) {
-      return unclear("its answer contains a wrong acl: " + e.getMessage());
+      return unclear("its response contains an invalid acl: " + e.getMessage());
     }
     try {
       return new Answer.Accept(
           name == null ? username : (String) name, grant.withGroups(said.get("groups")));
     } catch (IllegalArgumentException e) {
-      return unclear("its answer contains wrong groups: " + e.getMessage());
+      return unclear("its response contains invalid groups: " + e.getMessage());
     }
   }
 
@@ -213,19 +213,19 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
         failure instanceof TimeoutException || failure.getCause() instanceof HttpTimeoutException;
     return unclear(
         isLate
-            ? "it did not answer within " + timeout.toMillis() + " ms"
+            ? "it did not respond within " + timeout.toMillis() + " ms"
             : WebService.problem(failure));
   }
 
   private Answer unclear(String why) {
     if (warnings.tryStart()) {
       LOG.warn(
-          "The HTTP service for logins at {} gives no clear answer, so Relais refuses clients: {}",
+          "The HTTP login service at {} gave no valid response, so Relais refuses clients: {}",
           WebService.shown(url),
           why);
     }
     return new Answer.Refuse(
-        ReasonCode.SERVER_UNAVAILABLE, "the HTTP service gave no clear answer: " + why);
+        ReasonCode.SERVER_UNAVAILABLE, "the HTTP service gave no valid response: " + why);
   }
 
   @Override

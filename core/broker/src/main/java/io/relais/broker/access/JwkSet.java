@@ -128,7 +128,7 @@ final class JwkSet implements TokenKeys {
     }
     return fitting == null
         ? unavailable(
-            ReasonCode.SERVER_UNAVAILABLE, "cannot fetch the keys for tokens from " + where)
+            ReasonCode.SERVER_UNAVAILABLE, "cannot fetch the token signing keys from " + where)
         : new Found.Keys(fitting);
   }
 
@@ -147,13 +147,13 @@ final class JwkSet implements TokenKeys {
     try {
       List<TokenKey> read = parse(reader.read());
       keys = read;
-      LOG.debug("Fetched {} keys for tokens from {}", read.size(), where);
+      LOG.debug("Fetched {} token signing keys from {}", read.size(), where);
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt(); // the node ends
     } catch (IOException e) {
       warn(e.getMessage());
     } catch (ParseException | RuntimeException unused) { // its message quotes what was read
-      warn("this is not a set of keys (JWKS)");
+      warn("this is not a key set (JWKS)");
     } finally {
       fetchedNanos = System.nanoTime();
     }
@@ -161,14 +161,14 @@ final class JwkSet implements TokenKeys {
 
   private void warn(@Nullable String why) {
     String rest = keys == null ? "Relais accepts no tokens" : "the old keys stay in use";
-    LOG.warn("Cannot fetch the keys for tokens from {}, so {}: {}", where, rest, why);
+    LOG.warn("Cannot fetch the token signing keys from {}, so {}: {}", where, rest, why);
   }
 
   private static String get(HttpClient http, URI url) throws IOException, InterruptedException {
     HttpResponse<String> answer =
         WebService.fetchJson(http, url, HttpRequest.newBuilder(), TIMEOUT, BYTES_MAX);
     if (answer.statusCode() != 200) {
-      throw new IOException("the server answered with status " + answer.statusCode() + ", not 200");
+      throw new IOException("the server responded with status " + answer.statusCode() + ", not 200");
     }
     return answer.body();
   }
@@ -203,11 +203,11 @@ final class JwkSet implements TokenKeys {
       }
     }
     if (damaged > 0 && usable.isEmpty()) {
-      throw new IOException("all its keys are damaged or of an unknown kind");
+      throw new IOException("all its keys are malformed or of an unknown type");
     }
     if (damaged > 0 && keys == null) {
       LOG.warn(
-          "Relais leaves out {} keys from {} that are damaged or of an unknown kind",
+          "Ignoring {} keys from {} that are malformed or of an unknown type",
           damaged,
           where);
     }

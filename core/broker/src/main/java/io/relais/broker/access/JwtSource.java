@@ -151,7 +151,7 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     try {
       token = SignedJWT.parse(text);
     } catch (ParseException | RuntimeException e) { // their messages quote it
-      reply.accept(refused("the token is damaged or not signed"));
+      reply.accept(refused("the token is malformed or not signed"));
       return;
     }
     JWSHeader header = token.getHeader();
@@ -181,9 +181,9 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
           return judge(token.getJWTClaimsSet(), clientId);
         }
       }
-      return refused("the token has a wrong signature");
+      return refused("the token has an invalid signature");
     } catch (ParseException unused) { // its message quotes it
-      return refused("the token has damaged claims");
+      return refused("the token has malformed claims");
     } catch (RuntimeException e) { // what happens here must end in an answer
       LOG.error("Cannot check a token: {}", e.getClass().getName()); // not what it quotes
       return refused("the token cannot be checked");
@@ -239,7 +239,7 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
         && !checks.groupsClaim.equals("groups")
         && !hasMissedGroups.getAndSet(true)) {
       LOG.warn(
-          "A token has no claim {}, so no rule for a group applies to its client; check groups-claim",
+          "A token has no claim {}, so no group rule applies to its client; check groups-claim",
           checks.groupsClaim);
     }
     try {

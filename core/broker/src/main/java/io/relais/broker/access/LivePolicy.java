@@ -58,7 +58,7 @@ public final class LivePolicy implements Policy {
     Policy general = hasRules || ofHost == OPEN ? rules : ofHost instanceof Rules ? ofHost : OPEN;
     List<NamedPolicy> others = new ArrayList<>(ofPlugins);
     if (ofHost != OPEN && ofHost != general) {
-      others.addFirst(new NamedPolicy("the policy of the application", new GuardedPolicy(ofHost)));
+      others.addFirst(new NamedPolicy("the application's policy", new GuardedPolicy(ofHost)));
     }
     return new Now(
         general,

@@ -77,7 +77,7 @@ public final class PasswordFile implements AutoCloseable {
       if (users.isEmpty()) {
         throw new IOException(mistake);
       }
-      warnings.accept("%s. Lines that are skipped: %d".formatted(mistake, skipped.size()));
+      warnings.accept("%s. Lines skipped: %d".formatted(mistake, skipped.size()));
     }
     return Map.copyOf(users);
   }
@@ -130,7 +130,7 @@ public final class PasswordFile implements AutoCloseable {
       }
     } catch (IOException e) {
       if (!failing) {
-        LOG.warn("Cannot read {} again, so the users stay as they were: {}", file, e.toString());
+        LOG.warn("Cannot reload {}, so the users are unchanged: {}", file, e.toString());
       }
       failing = true;
     }

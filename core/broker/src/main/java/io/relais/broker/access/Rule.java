@@ -90,7 +90,7 @@ public record Rule(
   /// @param filter null: the rule has none
   public static @Nullable String problemWithFilter(Action action, @Nullable String filter) {
     if (action == Action.CONNECT) {
-      return filter == null ? null : "cannot be used in a rule about connecting; leave it out";
+      return filter == null ? null : "cannot be used in a connect rule; leave it out";
     }
     return filter == null ? "is missing" : problemWithFilter(filter);
   }

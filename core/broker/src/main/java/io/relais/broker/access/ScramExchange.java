@@ -87,7 +87,7 @@ final class ScramExchange implements AuthenticationSource.Exchange {
           wrong(
               message.startsWith("p=")
                   ? "the client requires SCRAM with channel binding, which Relais does not support"
-                  : "the first SCRAM message is not like n,,n=USER,r=NONCE"));
+                  : "the first SCRAM message is not of the form n,,n=USER,r=NONCE"));
       return;
     }
     String name = first.group("name");
@@ -95,7 +95,7 @@ final class ScramExchange implements AuthenticationSource.Exchange {
     if (!Objects.requireNonNullElse(first.group("actsAs"), name).equals(name)) {
       next.accept(wrong("the first SCRAM message asks to act as another user (a=)"));
     } else if (client.username() != null && !client.username().equals(username)) {
-      next.accept(wrong("SCRAM names another user than the certificate or the earlier login"));
+      next.accept(wrong("the SCRAM user does not match the certificate or the earlier login"));
     } else { // also for real users, so that both take the same time and fail in the same way
       salts.find(username, salt -> next.accept(challenge(first, username, salt)));
     }
@@ -126,7 +126,7 @@ final class ScramExchange implements AuthenticationSource.Exchange {
     String withoutProof = proof.find() ? message.substring(0, proof.start()) : "";
     Matcher last = LAST.matcher(withoutProof);
     if (!last.matches()) {
-      next.accept(wrong("the last SCRAM message is not like c=biws,r=NONCE,p=PROOF"));
+      next.accept(wrong("the last SCRAM message is not of the form c=biws,r=NONCE,p=PROOF"));
     } else if (!last.group("header").equals(asked.header)
         || !last.group("nonce").equals(asked.nonce)) {
       next.accept(wrong("the last SCRAM message does not repeat the header and the nonce"));
@@ -162,7 +162,7 @@ final class ScramExchange implements AuthenticationSource.Exchange {
     }
     if (!user.hasVerifier()) {
       return BuiltInUsers.wrong(
-          "the user has no SCRAM verifier; set its password again with the option --scram");
+          "the user has no SCRAM verifier; set the password again with the --scram option");
     }
     if (!right) {
       return BuiltInUsers.wrong("wrong password");

@@ -85,13 +85,13 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
     }
     if (end < SECRET_BYTES_MIN) {
       throw new IOException(
-          "%s contains a secret of %d bytes, but a secret for tokens needs at least %d"
+          "%s contains a secret of %d bytes, but a token secret needs at least %d"
               .formatted(file, end, SECRET_BYTES_MIN));
     }
     try {
       return new TokenKey(null, HMAC, verifier(new MACVerifier(Arrays.copyOf(all, end))));
     } catch (JOSEException e) {
-      throw new IOException(file + " does not contain a secret for tokens: " + e.getMessage(), e);
+      throw new IOException(file + " does not contain a token secret: " + e.getMessage(), e);
     }
   }
 

@@ -43,7 +43,7 @@ public final class AdminExecutor implements AutoCloseable {
       thread.execute(task);
     } catch (RejectedExecutionException e) {
       // Callers that wait for a response notice the shutdown when their connection closes.
-      throw new IllegalStateException("The broker ends", e);
+      throw new IllegalStateException("The broker is stopping", e);
     }
   }
 

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
   private static final String BANNED = "this client is banned";
-  private static final String MAY_NOT_CONNECT = "this client may not connect under this client id";
+  private static final String MAY_NOT_CONNECT = "this client may not connect with this client ID";
   private static final String OTHER_TENANT = "its tenant has changed";
   private static final String UNCHECKED_MEMBER =
       "its user name may belong to a tenant, but there are no users to check it against";
@@ -186,9 +186,9 @@ public final class Admission {
     life()
         .refuse(
             ReasonCode.CONNECTION_RATE_EXCEEDED,
-            "the rate of connections is exceeded (%s)"
+            "the connection rate limit is exceeded (%s)"
                 .formatted(
-                    whose.equals(Rates.TENANT) ? "rates of the tenant" : "limits.rates." + whose));
+                    whose.equals(Rates.TENANT) ? "the tenant's rates" : "limits.rates." + whose));
     return true;
   }
 
@@ -356,7 +356,7 @@ public final class Admission {
 
   /// @param why for the log. The client only learns that it failed
   void refuseReauthentication(ReasonCode reason, String why) {
-    LOG.debug("{} failed to authenticate again: {}", connection, why);
+    LOG.debug("{} failed to re-authenticate: {}", connection, why);
     loop.counters().increment(Counter.ofRefusedLogin(reason));
     life().disconnect(ReasonCode.NOT_AUTHORIZED, "re-authentication failed");
   }

@@ -137,7 +137,7 @@ final class ConnectHandler {
     } else if (problem != null) {
       life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem); // [MQTT-3.1.3-8]
     } else if (will != null && !isTopicName(will.topic())) {
-      life.refuse(ReasonCode.TOPIC_NAME_INVALID, "the will's topic is not one to publish to");
+      life.refuse(ReasonCode.TOPIC_NAME_INVALID, "the will's topic is not valid for publishing");
     } else if (will != null && settings.mqtt().refusesControlCharacters() && !isPortable(will)) {
       life.refuse(
           ReasonCode.TOPIC_NAME_INVALID, "in the will, " + BrokerSettings.CONTROL_CHARACTERS);
@@ -159,7 +159,7 @@ final class ConnectHandler {
           + " belong to the bridges of this broker";
     }
     return id.getBytes(StandardCharsets.UTF_8).length > settings.limits().clientIdBytes()
-        ? "the client id is longer than %d bytes (limits.client-id-bytes)"
+        ? "the client ID is longer than %d bytes (limits.client-id-bytes)"
             .formatted(settings.limits().clientIdBytes())
         : null;
   }
@@ -229,7 +229,7 @@ final class ConnectHandler {
     }
     Tenant tenant = admission.tenant();
     if (tenant != null && !tenant.hasReserveLeft()) {
-      leaveWillOut("its tenant stores twice its limit");
+      leaveWillOut("its tenant has reached twice its storage limit");
       return;
     }
     if (!isPortable(will)) {
@@ -337,8 +337,8 @@ final class ConnectHandler {
   }
 
   private void leaveWillOut(String why) {
-    LOG.debug("The will of {} is left out: {}", connection, why);
-    trace.note("its will is left out: " + why);
+    LOG.debug("The will of {} is ignored: {}", connection, why);
+    trace.note("its will is ignored: " + why);
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     connect = withWill(null);
     takeSession(null);

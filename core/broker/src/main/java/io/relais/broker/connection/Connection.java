@@ -341,7 +341,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
       case Packet.Disconnect unused -> life.closeNow();
       default ->
           throw new MalformedPacket(
-              ReasonCode.PROTOCOL_ERROR, packet.type() + " came before CONNACK");
+              ReasonCode.PROTOCOL_ERROR, packet.type() + " arrived before CONNACK");
     }
   }
 
@@ -368,7 +368,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private static MalformedPacket fromServer(Packet packet) {
-    return new MalformedPacket(ReasonCode.PROTOCOL_ERROR, "Only a server sends " + packet.type());
+    return new MalformedPacket(ReasonCode.PROTOCOL_ERROR, "Only a server may send " + packet.type());
   }
 
   private void answerAndReadOn(Packet answer) {
@@ -382,7 +382,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
     long expiry = said.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, -1);
     if (expiry > 0 && session.expirySeconds() == 0) {
       throw new MalformedPacket(
-          ReasonCode.PROTOCOL_ERROR, "DISCONNECT sets a session expiry, but that of CONNECT was 0");
+          ReasonCode.PROTOCOL_ERROR, "DISCONNECT sets a session expiry, but the session expiry in CONNECT was 0");
     }
     long most = services.settings().limits().sessionExpiry().toSeconds();
     life.onDisconnect(said.reason(), Math.min(expiry, most));
@@ -393,7 +393,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   void onMalformed(MalformedPacket e, byte[] array, int at, int end) {
     loop.counters().increment(Counter.MALFORMED_PACKETS);
     LOG.debug("{} is closed: {} ({})", this, e.getMessage(), e.reason());
-    trace.note("broke the protocol: " + e.getMessage());
+    trace.note("violated the protocol: " + e.getMessage());
     switch (life.phase()) {
       case WAITING -> {
         // Answer only if the client can read the answer, and never with success.
@@ -423,7 +423,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
     switch (life.phase()) {
       case WAITING -> life.closeStranger(ReasonCode.SERVER_BUSY, Cause.CROWDED_OUT);
       case OPENING ->
-          life.refuse(ReasonCode.SERVER_BUSY, "there is no memory for more log-ins now");
+          life.refuse(ReasonCode.SERVER_BUSY, "there is no memory for more logins right now");
       case OPEN ->
           life.disconnect(
               ReasonCode.QUOTA_EXCEEDED, "there is no memory for more incomplete packets");

@@ -149,13 +149,13 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   private void onDeadlineWhileOpen() {
     PacketReader reader = connection.reader();
     if (reader.hasEnded()) {
-      LOG.debug("{} is closed before all was handled that it had sent", connection);
+      LOG.debug("{} is closed before all its packets were handled", connection);
       connection.life().closeLeftInput();
     } else if (loop.nowMillis() >= loginEndsMillis) {
-      LOG.debug("{} is closed: what it logged in with has expired", connection);
+      LOG.debug("{} is closed: its credentials have expired", connection);
       connection
           .life()
-          .disconnect(ReasonCode.NOT_AUTHORIZED, "what the client logged in with has expired");
+          .disconnect(ReasonCode.NOT_AUTHORIZED, "the client's credentials have expired");
     } else if (reader.isPaused() && (!reader.isPausedByClient() || takesOutput())) {
       lastSignMillis = loop.nowMillis(); // the broker paused reading, so the client is not idle
       wheel.add(this, loop.nowMillis());
@@ -168,7 +168,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
       // [MQTT-3.1.2-22]
       connection
           .life()
-          .disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing came for 1.5 times the keep-alive");
+          .disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing was received for 1.5 times the keep-alive");
     }
   }
 

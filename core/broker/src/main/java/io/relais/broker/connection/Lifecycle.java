@@ -155,7 +155,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     logRefusal(reason, why);
     sendRefusal(
         reason,
-        reason == ReasonCode.SERVER_BUSY ? why : "the log-in was refused",
+        reason == ReasonCode.SERVER_BUSY ? why : "the login was refused",
         Properties.builder());
   }
 

@@ -57,7 +57,7 @@ final class Login {
         admission()
             .refuseLogin(
                 ReasonCode.BAD_AUTHENTICATION_METHOD,
-                "the authentication method is not one that is configured");
+                "the authentication method is not configured");
         return;
       }
       step(exchange, said.properties().binary(Property.AUTHENTICATION_DATA));
@@ -202,7 +202,7 @@ final class Login {
     checkMethod(auth); // [MQTT-4.12.0-7]
     if (thinking) {
       throw new MalformedPacket(
-          ReasonCode.PROTOCOL_ERROR, "The client sent AUTH before it received an answer");
+          ReasonCode.PROTOCOL_ERROR, "The client sent AUTH before it received a response");
     }
     switch (auth.reason()) {
       case REAUTHENTICATE -> {
@@ -226,7 +226,7 @@ final class Login {
       }
       default ->
           throw new MalformedPacket(
-              ReasonCode.PROTOCOL_ERROR, "a client sends AUTH with the codes 0x18 and 0x19");
+              ReasonCode.PROTOCOL_ERROR, "a client may send AUTH only with code 0x18 or 0x19");
     }
   }
 
@@ -234,7 +234,7 @@ final class Login {
     String said = auth.properties().string(Property.AUTHENTICATION_METHOD);
     if (!Objects.equals(method, said)) { // [MQTT-4.12.0-5] [MQTT-4.12.1-1]
       throw new MalformedPacket(
-          ReasonCode.PROTOCOL_ERROR, "AUTH has another authentication method than CONNECT");
+          ReasonCode.PROTOCOL_ERROR, "AUTH has a different authentication method than CONNECT");
     }
   }
 

@@ -133,7 +133,7 @@ final class Replies {
       if (isTooLarge(sent)) {
         sent = withoutExplanation(sent);
         if (isTooLarge(sent)) {
-          LOG.debug("{} takes no packet as large as {}", trace, packet.type());
+          LOG.debug("{} does not accept a packet as large as this {}", trace, packet.type());
           return null;
         }
       }

@@ -46,7 +46,7 @@ public class ApiException extends RuntimeException {
     String detail =
         errors.size() == 1
             ? errors.getFirst().sentence()
-            : errors.size() + " fields contain mistakes";
+            : errors.size() + " fields are invalid";
     return new ApiException(400, TYPES + "invalid", "Invalid request", detail, errors, Map.of());
   }
 
@@ -113,7 +113,7 @@ public class ApiException extends RuntimeException {
 
   public static ApiException silent(String node, IOException why) {
     return unavailable(
-        "The node '%s' does not answer (%s); see 'relais ctl cluster status'"
+        "Node '%s' is not responding (%s); see 'relais ctl cluster status'"
             .formatted(
                 node,
                 Objects.requireNonNullElse(why.getMessage(), "it has closed the connection")));

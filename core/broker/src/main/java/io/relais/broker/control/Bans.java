@@ -185,7 +185,7 @@ public final class Bans implements AutoCloseable {
     }
     if (ban.isCompared() && isFullOfCompared(now)) {
       throw ApiException.conflict(
-          "There are %d bans of ranges and patterns, which is the limit".formatted(COMPARED_MAX));
+          "There are %d range and pattern bans, which is the limit".formatted(COMPARED_MAX));
     }
     Ban made = make(ban, given.reason(), given.until(), by, now);
     shelf.put(String.valueOf(made.id()), made);

@@ -20,7 +20,7 @@ public final class BrokerAnswers {
       return answer.get(WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw ApiException.unavailable(
-          "The broker did not answer within "
+          "The broker did not respond within "
               + WAIT_SECONDS
               + " s; if you have changed something, it may still take effect");
     } catch (InterruptedException e) {
@@ -35,7 +35,7 @@ public final class BrokerAnswers {
           default -> ApiException.unavailable(why);
         };
       }
-      throw new IllegalStateException("The broker failed to answer", e.getCause());
+      throw new IllegalStateException("The broker failed to respond", e.getCause());
     }
   }
 

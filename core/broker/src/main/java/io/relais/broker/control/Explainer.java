@@ -106,7 +106,7 @@ public final class Explainer {
             "assumed",
             "%s, %s, from %s"
                 .formatted(
-                    clientId == null ? "any client id" : "a client with the id '" + clientId + "'",
+                    clientId == null ? "any client ID" : "a client with the ID '" + clientId + "'",
                     user(username),
                     from.getAddress().getHostAddress())));
     Client assumed = withGroupsTold(identity(clientId, username, from, listener(listener)), steps);
@@ -231,7 +231,7 @@ public final class Explainer {
   private static String unruled(Rules.Decision decision, Rules rules, String what) {
     return decision.allowed()
         ? "there are no rules%s, so everybody may %s"
-            .formatted(rules.rules().isEmpty() ? "" : " about that", what)
+            .formatted(rules.rules().isEmpty() ? "" : " for this action", what)
         : "no rule matches, so this is denied";
   }
 
@@ -244,7 +244,7 @@ public final class Explainer {
 
   private static String why(Rules.Decision decision, Rules rules, boolean isOwn, String unruled) {
     List<Rule> all = rules.rules();
-    String whose = isOwn ? " from the login of the client" : "";
+    String whose = isOwn ? " from the client's login" : "";
     if (decision.index() >= 0) {
       return "rule %d of %d%s decides: %s"
           .formatted(
@@ -342,7 +342,7 @@ public final class Explainer {
           new Step(
               "store",
               "dropped",
-              "the tenant is at its stored-bytes, so Relais refuses messages that it has to store"));
+              "the tenant has reached its stored-bytes limit, so Relais refuses messages that it has to store"));
       return new Explanation("dropped", steps);
     }
     if (retain) {
@@ -422,7 +422,7 @@ public final class Explainer {
                         by,
                         given,
                         one.connected()
-                            ? "acknowledges none of its messages in flight"
+                            ? "is not acknowledging its in-flight messages"
                             : "is offline")));
       } else {
         steps.add(
@@ -564,7 +564,8 @@ public final class Explainer {
           new Step(
               "authentication",
               "denied",
-              "the listener accepts anonymous clients only from this machine, unless you write allow-anonymous: true"));
+              "the listener accepts anonymous clients only from this machine, unless you set"
+                  + " allow-anonymous: true"));
       return new Explanation("denied", steps);
     }
     if (!isLetIn(listener, username, isLocal, steps)) {
@@ -585,12 +586,12 @@ public final class Explainer {
     }
     Tenant tenant = broker.access().tenancy().of(client.clientId());
     if (tenant != null && !tenant.hasConnectionFor(client.clientId())) {
-      steps.add(new Step("tenant", "denied", "it has all the connections that it may have"));
+      steps.add(new Step("tenant", "denied", "the tenant has reached its connection limit"));
       return new Explanation("denied", steps);
     }
     Rules rules = authorization.rules();
     Rules.Decision decision = rules.onConnect(withGroupsTold(client, steps));
-    String unruledConnect = unruled(decision, rules, "connect under any client id");
+    String unruledConnect = unruled(decision, rules, "connect with any client ID");
     boolean allowed =
         isAllowed(decision, false, rules, unruledConnect, steps)
             && policiesAllow(steps, (policy, later) -> policy.mayConnect(client, later));
@@ -640,7 +641,7 @@ public final class Explainer {
   private boolean isLetInWithoutName(Listener listener, boolean isLocal, List<Step> steps) {
     String why =
         hasUsers(listener)
-            ? "the client gives no user name"
+            ? "the client sends no user name"
             : "there are no users, so Relais ignores user names and passwords";
     boolean allowed = isLocal ? listener.allowLocalAnonymous() : listener.allowAnonymous();
     steps.add(

@@ -23,11 +23,11 @@ public record NearMisses(Administration broker) {
   public static final int TOLD_MAX = 5;
 
   private enum Mistake {
-    CASE("in upper and lower case"),
+    CASE("in letter case"),
     SLASH("by a slash"),
     SPACE("by a space or an invisible character"),
-    ACCENT("in how Unicode writes an accent"),
-    STAR("because * is no wildcard in MQTT");
+    ACCENT("in the Unicode encoding of an accent"),
+    STAR("because * is not a wildcard in MQTT");
 
     private final String words;
 

@@ -124,7 +124,7 @@ final class PeerMessageReceiver {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new IllegalArgumentException("Another node sent the filter '" + text + "'", e);
+      throw new IllegalArgumentException("Another node sent the invalid filter '" + text + "'", e);
     }
   }
 }

@@ -278,7 +278,7 @@ public final class RemoteNodes implements Bus.Receiver {
   private RemoteNode node(String name) {
     RemoteNode node = nodes.get(name);
     if (node == null) {
-      throw new IllegalArgumentException("No node of this cluster: " + name);
+      throw new IllegalArgumentException("Not a node of this cluster: " + name);
     }
     return node;
   }

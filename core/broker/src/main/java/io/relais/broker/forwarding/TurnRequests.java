@@ -75,7 +75,7 @@ final class TurnRequests {
         try {
           one.run();
         } catch (RuntimeException e) { // must not hold up the clients behind it
-          LOG.error("A client gets no answer because of an internal error", e);
+          LOG.error("A client gets no response because of an internal error", e);
         }
       }
     };

@@ -72,7 +72,7 @@ final class BoringSsl {
         ((OpenSslSessionContext) own.sessionContext()).setTicketKeys();
       }
     } catch (IOException e) {
-      LOG.info("listener {}: the JDK serves what BoringSSL cannot: {}", listener, e.getMessage());
+      LOG.info("listener {}: the JDK handles the TLS that BoringSSL cannot: {}", listener, e.getMessage());
     }
   }
 
@@ -81,7 +81,7 @@ final class BoringSsl {
       return "BoringSSL may refuse some client certificates";
     }
     if (!suites.containsAll(SUITES_OF_TLS_13)) {
-      return "BoringSSL cannot leave out suites of TLS 1.3";
+      return "BoringSSL cannot disable TLS 1.3 cipher suites";
     }
     if (!List.of("RSA", "EC").contains(identity.key().getAlgorithm())) {
       return "the key is neither RSA nor EC";

@@ -15,12 +15,12 @@ public record Cause(String why, String advice, @Nullable String clientId) {
   static final Cause FULL = new Cause("the listener is full", "Raise its max-connections.");
   static final Cause TOO_FAST =
       new Cause(
-          "too many clients connect at once",
-          "It can try again later, or raise connection-rate of the listener.");
+          "too many clients are connecting at once",
+          "Retry later, or raise the listener's connection-rate.");
   public static final Cause CROWDED_OUT =
       new Cause(
           "too many connections have not logged in yet, and others need the memory",
-          "It can try again later. If this repeats, give the node more memory.");
+          "The client can try again later. If this repeats, give the node more memory.");
 
   public static final Cause NO_CONNECT =
       new Cause(
@@ -28,22 +28,23 @@ public record Cause(String why, String advice, @Nullable String clientId) {
           "Check that it speaks MQTT, and waits until it is connected before it publishes.");
   public static final Cause NO_CONNECT_IN_TIME =
       new Cause(
-          "it did not send a whole CONNECT in time",
-          "If it is slow, raise connect-timeout, or with TLS handshake-timeout.");
+          "it did not send a complete CONNECT in time",
+          "If the client is slow, raise connect-timeout (handshake-timeout for TLS).");
   public static final Cause NO_AUTH_IN_TIME =
       new Cause(
-          "it did not answer AUTH in time",
+          "it did not respond to AUTH in time",
           "Check its authentication method. If it is slow, raise connect-timeout.");
   public static final Cause NO_DECISION_IN_TIME =
       new Cause(
-          "its login was not decided in time",
-          "Check the sources of users, the plugins and the load of this node.");
+          "its login check did not finish in time",
+          "Check the authentication sources, the plugins and the load on this node.");
   public static final Cause LEFT_BEFORE_CONNACK =
-      new Cause("it left before CONNACK", "Let it wait longer for the answer.");
+      new Cause("it disconnected before CONNACK", "Raise the client's connect timeout.");
   public static final Cause LEFT_AFTER_TLS =
       new Cause(
-          "it left after the TLS handshake, without a CONNECT",
-          "Check that it trusts the certificate, and that the certificate has the host name that it uses. If it is a health check, let it ask /health/ready.");
+          "it disconnected after the TLS handshake, without a CONNECT",
+          "Check that the client trusts the certificate, and that the certificate matches the host name"
+              + " that the client uses. For health checks, use /health/ready.");
 
   static final String USE_TLS =
       "Turn on TLS in the client, or use the port of a listener without TLS.";
@@ -122,12 +123,12 @@ public record Cause(String why, String advice, @Nullable String clientId) {
       return "Turn off TLS in the client, or use the port of a listener with TLS.";
     }
     return switch (expected) {
-      case PROXY -> "Let it connect through the proxy, and let the proxy send a PROXY header.";
+      case PROXY -> "Connect through the proxy, and configure the proxy to send a PROXY header.";
       case TLS -> USE_TLS;
       case HTTP ->
-          "Give it an address with ws:// or wss://, or the port of a listener for plain MQTT.";
+          "Use a ws:// or wss:// address, or the port of a plain MQTT listener.";
       case MQTT ->
-          "WebSocket and the dashboard have other ports; `relais ctl listeners` lists those for MQTT.";
+          "WebSocket and the dashboard use other ports; `relais ctl listeners` lists the MQTT ports.";
     };
   }
 }

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Handshake implements HeldMemory.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
 
-  static final String FAILED = "listener {}: the handshake of {} failed: {}";
+  static final String FAILED = "listener {}: the handshake with {} failed: {}";
   private static final Cause SLOW =
       new Cause(
           "it did not begin its handshake in time",
@@ -33,7 +33,7 @@ final class Handshake implements HeldMemory.Holder {
   private static final Cause UNTRUSTED =
       new Cause(
           "its address is not in trusted-proxies",
-          "Let it connect through the proxy. If it is the proxy, add it to trusted-proxies of the listener.");
+          "Connect through the proxy. If this address is the proxy, add it to the listener's trusted-proxies.");
 
   private final Listener listener;
   private final HeldMemory memory;
@@ -243,7 +243,7 @@ final class Handshake implements HeldMemory.Holder {
         "listener {}: {} refused: {}",
         settings().name(),
         address,
-        cause == null ? "it has left" : cause.why());
+        cause == null ? "it has disconnected" : cause.why());
     return true;
   }
 }

@@ -222,7 +222,7 @@ public final class Listener implements AutoCloseable {
     }
     ChannelFuture bind = bootstrap.bind(NetUtil.LOCALHOST6, at.getPort()).awaitUninterruptibly();
     if (!bind.isSuccess()) {
-      LOG.debug("listener {}: not on ::1: {}", settings.name(), String.valueOf(bind.cause()));
+      LOG.debug("listener {}: not listening on ::1: {}", settings.name(), String.valueOf(bind.cause()));
       return null;
     }
     return bind.channel();
@@ -376,7 +376,7 @@ public final class Listener implements AutoCloseable {
     }
     if (!accepts) {
       closeSockets();
-      LOG.info("listener {}: refuses connections, because the node is not ready", settings.name());
+      LOG.info("listener {}: refusing connections, because the node is not ready", settings.name());
       return;
     }
     ChannelFuture bind = bootstrap.bind(address).awaitUninterruptibly();
@@ -385,7 +385,7 @@ public final class Listener implements AutoCloseable {
     }
     channel = bind.channel();
     onIpv6Loopback = boundOnIpv6Loopback(bootstrap);
-    LOG.info("listener {}: accepts connections again", settings.name());
+    LOG.info("listener {}: accepting connections again", settings.name());
   }
 
   /// Closes the listening socket. When this returns, nobody can connect.

@@ -70,7 +70,7 @@ public record ListenerSettings(
               + bind
               + " has "
               + bytes
-              + " bytes; a Unix socket's has at most "
+              + " bytes; the limit for a Unix socket is "
               + UNIX_PATH_BYTES_MAX);
     } else {
       valid(name, bind, BindAddress::parse);
@@ -85,7 +85,7 @@ public record ListenerSettings(
         transport.isSecure() == (tls != null),
         name,
         transport.isSecure()
-            ? "transport " + transport + " needs a certificate and a key"
+            ? "transport " + transport + " needs a certificate and a private key"
             : "transport " + transport + " takes no certificate");
     check(
         maximumConnections > 0,
@@ -94,7 +94,7 @@ public record ListenerSettings(
     check(
         connectionsPerSecond >= 0,
         name,
-        "connection-rate is " + connectionsPerSecond + ", not 0 (any) or more");
+        "connection-rate is " + connectionsPerSecond + ", not 0 (unlimited) or more");
     check(
         maximumPacketBytes > 0,
         name,

@@ -49,7 +49,7 @@ final class OriginRule {
       Page page = page(star < 0 ? text : text.replace("://*:", "://any:"));
       if (page == null) {
         throw new IllegalArgumentException(
-            "allowed origin '" + text + "' must be like https://host or https://host:port, or *");
+            "allowed origin '" + text + "' must be of the form https://host or https://host:port, or *");
       }
       if (star < 0) {
         pages.add(page);

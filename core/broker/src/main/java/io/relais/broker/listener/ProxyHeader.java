@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the channel's loop. It releases the [HAProxyMessage].
 final class ProxyHeader extends ChannelInboundHandlerAdapter {
   private static final String ADVICE =
-      "Let the proxy send version 1 or 2 of the PROXY protocol, for TCP.";
+      "Configure the proxy to send version 1 or 2 of the PROXY protocol, for TCP.";
   static final Cause MALFORMED = new Cause("its PROXY header is malformed", ADVICE);
   private static final Cause MISSING = new Cause("it sent no PROXY header", ADVICE);
 
@@ -110,7 +110,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     if (tls == null) {
       return new Cause(
           "the proxy reports no TLS (proxy-tls)",
-          "Let the client use TLS, and HAProxy send-proxy-v2-ssl-cn.");
+          "Turn on TLS in the client, and set send-proxy-v2-ssl-cn in HAProxy.");
     }
     // A resumed TLS session has its certificate from an earlier connection.
     boolean isVerified =
@@ -118,12 +118,12 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     if (wanted != ProxyTls.REQUIRED && !isVerified) {
       return new Cause(
           "the proxy reports no verified client certificate (proxy-tls)",
-          "Give the client a certificate, and let the proxy verify it.");
+          "Give the client a certificate, and configure the proxy to verify it.");
     }
     if (wanted == ProxyTls.USERNAME_FROM_CN && commonName(tls) == null) {
       return new Cause(
           "the proxy reports no common name (proxy-tls)",
-          "The certificate needs one in UTF-8, and HAProxy needs send-proxy-v2-ssl-cn.");
+          "The certificate needs a UTF-8 common name, and HAProxy needs send-proxy-v2-ssl-cn.");
     }
     return null;
   }

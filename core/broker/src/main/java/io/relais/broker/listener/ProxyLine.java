@@ -33,7 +33,7 @@ final class ProxyLine extends ByteToMessageDecoder {
     Matcher line = LINE.matcher(in.readCharSequence(beforeEnd + 1, US_ASCII));
     if (!line.matches()) {
       in.skipBytes(in.readableBytes());
-      throw new DecoderException("The PROXY header of version 1 is malformed");
+      throw new DecoderException("The PROXY version 1 header is malformed");
     }
     String source = line.group(2);
     out.add(

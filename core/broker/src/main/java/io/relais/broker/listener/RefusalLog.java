@@ -111,11 +111,11 @@ public final class RefusalLog {
   private static String adviceWhileConnected(ReasonCode reason) {
     return switch (reason) {
       case PACKET_TOO_LARGE ->
-          "To accept it, raise limits.payload-bytes, or payload-bytes of the listener.";
+          "To accept it, raise limits.payload-bytes or the listener's payload-bytes.";
       case QOS_NOT_SUPPORTED -> "Lower its QoS, or raise mqtt.max-qos.";
       case RECEIVE_MAXIMUM_EXCEEDED ->
-          "Let it wait for acknowledgements, or raise limits.receive-maximum.";
-      case TOPIC_ALIAS_INVALID -> "Let it use fewer aliases, or raise limits.topic-alias.";
+          "Make the client wait for acknowledgements, or raise limits.receive-maximum.";
+      case TOPIC_ALIAS_INVALID -> "Use fewer aliases in the client, or raise limits.topic-alias.";
       case SESSION_TAKEN_OVER -> "If this repeats, two clients have the same client ID.";
       case KEEP_ALIVE_TIMEOUT -> "Check its network and its keep alive.";
       case MALFORMED_PACKET, PROTOCOL_ERROR, TOPIC_NAME_INVALID -> "Correct what the client sends.";
@@ -126,20 +126,22 @@ public final class RefusalLog {
   private static String advice(ReasonCode reason) {
     return switch (reason) {
       case NOT_AUTHORIZED ->
-          "`relais ctl explain connect` shows what counts on this listener. If it has no user yet, run `relais ctl users add NAME`.";
+          "`relais ctl explain connect` shows which checks apply on this listener. If the client has no"
+              + " user yet, run `relais ctl users add NAME`.";
       case BAD_USER_NAME_OR_PASSWORD ->
           "Check its user name and password. `relais ctl users` lists the users; dashboard accounts do not work for MQTT.";
       case BAD_AUTHENTICATION_METHOD ->
-          "Let it send a plain password. Only users in the store or the password file can use SCRAM-SHA-256.";
+          "Configure the client to send a plain password. Only users in the store or the password file"
+              + " can use SCRAM-SHA-256.";
       case BANNED -> "`relais ctl bans` lists the bans.";
       case MALFORMED_PACKET, PROTOCOL_ERROR ->
-          "Correct that in its settings, or update its MQTT library.";
-      case UNSUPPORTED_PROTOCOL_VERSION -> "Let it use MQTT 3.1, 3.1.1 or 5.0.";
+          "Correct the client's settings, or update its MQTT library.";
+      case UNSUPPORTED_PROTOCOL_VERSION -> "Configure the client to use MQTT 3.1, 3.1.1 or 5.0.";
       case PACKET_TOO_LARGE -> "Shorten its will, password or properties.";
-      case TOPIC_NAME_INVALID -> "Give its will a topic without +, # and control characters.";
+      case TOPIC_NAME_INVALID -> "Use a will topic without +, # or control characters.";
       case QOS_NOT_SUPPORTED -> "Lower the QoS of its will, or raise mqtt.max-qos.";
       case USE_ANOTHER_SERVER, SERVER_MOVED -> "Give it the addresses of the other servers.";
-      case SERVER_UNAVAILABLE -> "It can try again later. `relais ctl alarms` shows what fails.";
+      case SERVER_UNAVAILABLE -> "It can try again later. `relais ctl alarms` shows what is failing.";
       case CLIENT_IDENTIFIER_NOT_VALID -> "Give it another client ID.";
       case SERVER_BUSY, SERVER_SHUTTING_DOWN, CONNECTION_RATE_EXCEEDED -> "It can try again later.";
       default -> "Compare its settings with the limits of this node.";
@@ -168,7 +170,7 @@ public final class RefusalLog {
     int count = count(advice, host + " " + reason);
     if (count > LINES_MAX) {
       write(
-          "More clients were %s: %s. The log shows only %d of this kind a minute."
+          "More clients were %s: %s. The log shows only %d of this kind per minute."
               .formatted(what.toLowerCase(Locale.ROOT), reason, LINES_MAX));
     } else if (count > 0) {
       String who =

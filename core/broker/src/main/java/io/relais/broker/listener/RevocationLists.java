@@ -65,11 +65,11 @@ final class RevocationLists {
       }
     } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException(
-          file + ": is not a list of revoked certificates in PEM or DER format", e);
+          file + ": is not a certificate revocation list in PEM or DER format", e);
     }
     if (lists.isEmpty()) {
       throw new IOException(
-          file + ": contains no list of revoked certificates (expected -----BEGIN X509 CRL-----)");
+          file + ": contains no certificate revocation list (expected -----BEGIN X509 CRL-----)");
     }
     return lists;
   }
@@ -80,7 +80,7 @@ final class RevocationLists {
         .filter(one -> isOver(one.list, now))
         .map(
             one ->
-                "%s: the list of %s expired at %s"
+                "%s: the revocation list from %s expired at %s"
                     .formatted(
                         one.file,
                         one.list.getIssuerX500Principal(),
@@ -116,7 +116,7 @@ final class RevocationLists {
       factory.init(new CertPathTrustManagerParameters(parameters));
       return factory;
     } catch (GeneralSecurityException e) {
-      throw new IOException("the lists of revoked certificates cannot be used", e);
+      throw new IOException("the certificate revocation lists cannot be used", e);
     }
   }
 }

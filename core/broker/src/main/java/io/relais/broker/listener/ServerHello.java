@@ -49,7 +49,7 @@ record ServerHello(SslHandler tls, ByteBuf records) {
       answer.compute(ByteBuffer.wrap(hello));
       return answer;
     } catch (SSLException | RuntimeException e) { // the JDK throws both for bad input
-      LOG.trace("{} does not answer a client: {}", tls.engine().getClass(), e.toString());
+      LOG.trace("{} does not respond to a client: {}", tls.engine().getClass(), e.toString());
       answer.discard();
       return null;
     }

@@ -15,18 +15,19 @@ final class TlsCauses {
   private static final String GIVE_CA =
       "Give it the CA file, and put the intermediate certificates into tls.certificate.";
   private static final String CHECK_NAME =
-      "Check its CA file, its clock, and that the certificate has the host name that it uses.";
+      "Check the client's CA file and clock, and that the certificate matches the host name that the"
+          + " client uses.";
 
   static final Cause LEFT =
       new Cause(
-          "it left the TLS handshake after it had got the certificate of this listener",
+          "it aborted the TLS handshake after receiving this listener's certificate",
           CHECK_NAME);
   static final Cause SLOW =
       new Cause("the TLS handshake took too long", "If it is slow, raise handshake-timeout.");
   static final Cause OTHER =
       new Cause(
           "the TLS handshake failed",
-          "Check that it uses TLS 1.2 or 1.3. The log level debug shows the error.");
+          "Check that it uses TLS 1.2 or 1.3. The debug log level shows the error.");
 
   private static final Pattern VERSION =
       Pattern.compile(
@@ -44,24 +45,25 @@ final class TlsCauses {
       List.of(
           new Known(
               ALERT + "unknown ca",
-              "it does not know the authority of the certificate of this listener",
+              "it does not trust the CA that issued this listener's certificate",
               GIVE_CA),
           new Known(
               ALERT + "certificate expired",
-              "it takes the certificate of this listener for expired",
+              "it considers this listener's certificate expired",
               "Set its clock, or renew tls.certificate."),
           new Known(
               ALERT + "((bad|unsupported) certificate|certificate unknown)",
-              "it refused the certificate of this listener",
+              "it refused this listener's certificate",
               CHECK_NAME),
           new Known(
               ALERT,
-              "it ended the TLS handshake with an error, probably about the certificate of this listener",
+              "it ended the TLS handshake with an error, probably about this listener's certificate",
               CHECK_NAME),
           new Known(
               "no cipher suites in common|no shared cipher",
               "it has no cipher suite in common with this listener",
-              "Turn on ECDHE with AES-GCM in the client. Check tls.ciphers, and that it supports the key of the certificate (RSA or EC)."),
+              "Turn on ECDHE with AES-GCM in the client. Check tls.ciphers, and that the client supports"
+                  + " the certificate's key type (RSA or EC)."),
           new Known(
               "no available authentication scheme|signature algorithm|no common named group",
               "it has no signature algorithm or curve in common with this listener",
@@ -69,7 +71,7 @@ final class TlsCauses {
           new Known(
               "empty client certificate|did not return a certificate",
               "it sent no client certificate",
-              "Give it one from an authority in tls.ca, or change tls.client-certificate."),
+              "Give the client a certificate from a CA in tls.ca, or change tls.client-certificate."),
           new Known(
               "certificate has been revoked",
               "its certificate is revoked",
@@ -81,15 +83,15 @@ final class TlsCauses {
           new Known(
               "revocation status",
               "there is no valid revocation list for its certificate",
-              "Put a current list of each authority into tls.crl."),
+              "Put a current revocation list from each CA into tls.crl."),
           new Known(
               "key ?usage",
-              "its certificate is not made for clients",
-              "Issue one with the extended key usage clientAuth."),
+              "its certificate is not valid for client authentication",
+              "Issue a certificate with the clientAuth extended key usage."),
           new Known(
               "pkix path|no trusted certificate|trust anchor",
-              "its certificate is from an unknown authority",
-              "Add the authority to tls.ca, or let the client send its intermediate certificates."),
+              "its certificate is from an unknown CA",
+              "Add the CA to tls.ca, or configure the client to send its intermediate certificates."),
           new Known("not an ssl/tls record", "it does not speak TLS", Cause.USE_TLS));
 
   private TlsCauses() {}
@@ -118,8 +120,8 @@ final class TlsCauses {
               ? "SSL"
               : "TLS 1." + requireNonNullElse(version.group(1), "0");
       return new Cause(
-          "it asks for " + offered + ", which this listener does not offer",
-          "Let it use TLS 1.2 or 1.3, as far as tls.versions allows them.");
+          "it requested " + offered + ", which this listener does not offer",
+          "Configure the client to use TLS 1.2 or 1.3, whichever tls.versions allows.");
     }
     return KNOWN.stream()
         .filter(one -> one.words.matcher(words).find())

@@ -256,7 +256,7 @@ final class TlsIdentity implements TlsContexts {
       problems = wrong;
       warn(wrong);
     } catch (IOException | RuntimeException e) { // a provider must not end the watch
-      LOG.warn("listener {}: the changed lists of revoked certificates are not used", listener, e);
+      LOG.warn("listener {}: the changed certificate revocation lists are not used", listener, e);
     }
   }
 
@@ -266,7 +266,7 @@ final class TlsIdentity implements TlsContexts {
       RevocationLists next = lists(settings, now);
       listed = now;
       unlisted = null;
-      LOG.info("listener {}: new lists of revoked certificates are in use", listener);
+      LOG.info("listener {}: new certificate revocation lists are in use", listener);
       return next;
     } catch (IOException e) {
       if (!again) {
@@ -276,8 +276,8 @@ final class TlsIdentity implements TlsContexts {
       listed = now;
       unlisted = null;
       LOG.warn(
-          "listener {}: clients with certificates are refused, because a list of revoked"
-              + " certificates cannot be read: {}",
+          "listener {}: clients with certificates are refused, because a certificate revocation list"
+              + " cannot be read: {}",
           listener,
           e.getMessage());
       return RevocationLists.none();
@@ -287,8 +287,8 @@ final class TlsIdentity implements TlsContexts {
   private void warn(List<String> wrong) {
     for (String one : wrong) {
       LOG.warn(
-          "listener {}: clients with certificates of this authority are refused until there is a"
-              + " new list of revoked certificates: {}",
+          "listener {}: clients with certificates from this CA are refused until there is a new"
+              + " certificate revocation list: {}",
           listener,
           one);
     }
@@ -340,7 +340,7 @@ final class TlsIdentity implements TlsContexts {
     }
     if (authorities.isEmpty() && settings.clientCertificate() != ClientCertificate.NONE) {
       throw new IOException(
-          "%1$s: contains no authority; put their certificates there and run `openssl rehash %1$s`"
+          "%1$s: contains no CA certificates; put them there and run `openssl rehash %1$s`"
               .formatted(settings.caDirectory()));
     }
     return new Material(identity.completedFrom(authorities), authorities);

@@ -73,17 +73,17 @@ public record TlsSettings(
         && caDirectory == null
         && context == null) {
       throw new IllegalArgumentException(
-          "client certificates are asked for, but there is no ca file to check them against");
+          "client certificates are requested, but there is no ca file to check them against");
     }
     if (usernameFrom != CertificateName.NONE && clientCertificate == ClientCertificate.NONE) {
       throw new IllegalArgumentException(
-          "the user name cannot come from a certificate where no client certificate is asked for");
+          "the user name cannot come from a certificate when no client certificate is requested");
     }
     crl = List.copyOf(crl);
     ciphers = List.copyOf(ciphers);
     if (!crl.isEmpty() && clientCertificate == ClientCertificate.NONE) {
       throw new IllegalArgumentException(
-          "revoked certificates are listed, but no client certificate is asked for");
+          "revoked certificates are listed, but no client certificate is requested");
     }
   }
 

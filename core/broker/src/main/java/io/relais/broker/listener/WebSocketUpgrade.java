@@ -43,7 +43,8 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
   private static final int HEADER_BYTES_MAX = 16 * 1024;
   private static final int CHUNK_BYTES_MAX = 8 * 1024;
   private static final String ADVICE =
-      "Check its port, path and subprotocol. A proxy must pass on Upgrade and Connection. The dashboard has another port.";
+      "Check its port, path and subprotocol. A proxy must forward the Upgrade and Connection headers."
+          + " The dashboard uses a different port.";
   static final Cause MALFORMED = new Cause("its HTTP request is malformed", ADVICE);
 
   /// Both sides append this text to the key, see RFC 6455 section 1.3.
@@ -56,10 +57,10 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     Cause cause() {
       return refusal == Refusal.ORIGIN
           ? new Cause(
-              "its website is not allowed",
-              "If you trust the website, add it to allowed-origins of the listener.")
+              "its origin is not allowed",
+              "If you trust the website, add it to the listener's allowed-origins.")
           : new Cause(
-              "it did not ask for a WebSocket with MQTT, and got %d \"%s\""
+              "it did not request MQTT over WebSocket, and got %d \"%s\""
                   .formatted(status.code(), sentence),
               ADVICE);
     }
@@ -148,14 +149,14 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
       return new Answer(
           Refusal.ORIGIN,
           HttpResponseStatus.FORBIDDEN,
-          "This website may not connect. Add its origin to allowed-origins of the listener.");
+          "This website may not connect. Add its origin to the listener's allowed-origins.");
     }
     if (HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0) {
       return http(HttpResponseStatus.BAD_REQUEST, "A WebSocket request must not have a body.");
     }
     if (!isKey(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY))) {
       return http(
-          HttpResponseStatus.BAD_REQUEST, "Sec-WebSocket-Key is not the Base64 of 16 bytes.");
+          HttpResponseStatus.BAD_REQUEST, "Sec-WebSocket-Key must be 16 bytes encoded in Base64.");
     }
     if (subprotocol(headers) == null) {
       return http(

@@ -309,7 +309,7 @@ public final class Loop {
       lane.flush();
       requireNonNull(handOffs).endTurn();
     } catch (RuntimeException e) { // must not prevent the rest of the turn
-      LOG.error("Messages of a turn are lost because of an internal error", e);
+      LOG.error("Messages from one event loop iteration were lost because of an internal error", e);
       failed = true;
     }
     armed = false; // a flush may create work that needs another turn

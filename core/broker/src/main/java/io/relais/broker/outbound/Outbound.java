@@ -123,7 +123,8 @@ public final class Outbound implements Subscriber {
       connection
           .trace()
           .note(
-              "gets a copy of a message for each Subscription Identifier, as Node-RED needs it. If it acts twice, set mqtt.subscription-identifiers to together");
+              "gets a copy of a message for each Subscription Identifier, as Node-RED requires. If it"
+                  + " handles messages twice, set mqtt.subscription-identifiers to together");
     }
   }
 

@@ -88,7 +88,7 @@ public final class ReadRights {
           || check != null && !check.test(topic);
     } catch (RuntimeException e) { // must not hold up other subscribers
       if (!hasFailed) {
-        LOG.warn("The policy of the application has failed", e);
+        LOG.warn("The application's policy failed", e);
         fail();
       }
       return true;

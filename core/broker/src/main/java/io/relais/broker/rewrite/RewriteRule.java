@@ -85,7 +85,7 @@ public record RewriteRule(Action action, String source, String regex, String des
       example.append(part instanceof Part.Text(String text) ? text : INVENTED);
     }
     String problem = Topics.problemWithFilter(example.toString());
-    return problem == null ? null : "does not give a valid topic: " + problem;
+    return problem == null ? null : "does not produce a valid topic: " + problem;
   }
 
   List<Part> parts() {

@@ -74,7 +74,7 @@ public final class Rewrites {
     String problem = Topics.problemWithName(other);
     if (problem != null) {
       return new Outcome.Refused(
-          "%s gives a topic that is not valid: %s".formatted(cause(rule), problem), rule);
+          "%s produces an invalid topic: %s".formatted(cause(rule), problem), rule);
     }
     String prefix = topic.substring(0, topic.length() - inner.length());
     return new Outcome.Other(prefix + other, rule);
@@ -91,7 +91,7 @@ public final class Rewrites {
     return problem == null
         ? outcome
         : new Outcome.Refused(
-            "%s gives a filter that is not valid: %s".formatted(cause(rule), problem), rule);
+            "%s produces an invalid filter: %s".formatted(cause(rule), problem), rule);
   }
 
   /// Puts a rewritten filter into a shared or exclusive one.
@@ -154,7 +154,7 @@ public final class Rewrites {
           };
       if (text == null) {
         return new Outcome.Refused(
-            "rule %d inserts the user name or client ID, but this client has none that a topic can contain"
+            "rule %d inserts the user name or client ID, but this client has none that is valid in a topic"
                 .formatted(number),
             number);
       }
@@ -162,7 +162,7 @@ public final class Rewrites {
     }
     if (made.indexOf("$") == 0) {
       return new Outcome.Refused(
-          "rule %d gives a topic that begins with $".formatted(number), number);
+          "rule %d produces a topic that begins with $".formatted(number), number);
     }
     return new Outcome.Other(made.toString(), number);
   }

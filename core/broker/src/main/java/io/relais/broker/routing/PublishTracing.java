@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the loop.
 public final class PublishTracing {
   private static final String NO_RULES = "there are no rules, so everybody may publish";
-  public static final String OTHER_POLICY = "a policy beside the rules decides";
+  public static final String OTHER_POLICY = "a policy other than the rules decides";
 
   private final Loop loop;
   private final MessageTraces traces;
@@ -151,14 +151,14 @@ public final class PublishTracing {
       return "no rule matches, so this is denied";
     }
     if (decision.index() < 0) {
-      return all.isEmpty() ? NO_RULES : "there are no rules about that, so everybody may publish";
+      return all.isEmpty() ? NO_RULES : "there are no rules for this action, so everybody may publish";
     }
     Rule rule = all.get(decision.index());
     return "rule %d of %d decides%s: %s %s%s"
         .formatted(
             decision.index() + 1,
             all.size(),
-            client.grant().rules() == null ? "" : " (from the login of the client)",
+            client.grant().rules() == null ? "" : " (from the client's login)",
             rule.effect().name().toLowerCase(Locale.ROOT),
             rule.action().name().toLowerCase(Locale.ROOT),
             rule.action() == Rule.Action.CONNECT ? "" : " '" + rule.filter() + "'");
@@ -250,7 +250,7 @@ public final class PublishTracing {
                   one.getKey(),
                   String.join(", ", filters),
                   qos,
-                  connected ? "connected, and receives its queue" : "offline"));
+                  connected ? "connected and receiving its queued messages" : "offline"));
     }
     if (told > MessageTrace.TOLD_MAX) {
       trace.add("queue", "more", (told - MessageTrace.TOLD_MAX) + " more sessions");

@@ -35,7 +35,7 @@ public final class Router {
   private static final SharedGroup[] NO_GROUPS = {};
   private static final RemoteGroup[] NO_REMOTE_GROUPS = {};
   private static final Refusal RESERVED =
-      new Refusal(ReasonCode.NOT_AUTHORIZED, "only the broker publishes there");
+      new Refusal(ReasonCode.NOT_AUTHORIZED, "only the broker can publish to this topic");
   private static final Refusal NO_DELAY =
       new Refusal(ReasonCode.TOPIC_NAME_INVALID, "expected " + DelayedTopic.SHAPE);
 

@@ -116,7 +116,7 @@ public final class SubscribeRequest {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
       throw new MalformedPacket(
-          ReasonCode.MALFORMED_PACKET, "Not a topic filter: " + e.getMessage());
+          ReasonCode.MALFORMED_PACKET, "Not a valid topic filter: " + e.getMessage());
     }
   }
 

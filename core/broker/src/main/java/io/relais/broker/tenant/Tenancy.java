@@ -197,7 +197,7 @@ public final class Tenancy {
         return new Refused(
             ReasonCode.NOT_AUTHORIZED,
             member
-                + " has lost its tenant, or this node lacks it (see 'relais ctl tenants former')");
+                + " has lost its tenant, or the tenant is missing on this node (see 'relais ctl tenants former')");
       }
     }
     return null;

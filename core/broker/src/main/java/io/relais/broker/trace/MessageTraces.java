@@ -112,7 +112,7 @@ public final class MessageTraces {
                         trace.retain() ? " retain" : "",
                         trace.topic(),
                         trace.payloadBytes(),
-                        who == null ? " of the broker's own" : ""),
+                        who == null ? " from the broker itself" : ""),
                 payload));
   }
 

@@ -156,7 +156,7 @@ public final class ExternalLog implements ReplicatedLog {
       case PRESENT -> {}
       case DELETED ->
           throw new LogFailure(
-              "This node fell so far behind that %s no longer has record %d. Start the node again: it copies the data of another one"
+              "This node fell so far behind that %s no longer has record %d. Start the node again: it copies the data from another node"
                   .formatted(server, given.index()),
               null);
       case LOST ->
@@ -195,7 +195,7 @@ public final class ExternalLog implements ReplicatedLog {
     }
     if (isOwn && problem != null) {
       problem = null;
-      LOG.info("This node reaches {} again", server);
+      LOG.info("This node can reach {} again", server);
     }
     if (record.kind() == Kind.ENTRY) {
       given = new Position(record.stamp(), stored.index());
@@ -279,7 +279,7 @@ public final class ExternalLog implements ReplicatedLog {
     own.beat();
     try {
       if (!leadership.awaitLeading(to, clock)) {
-        throw new LogFailure("The node '" + to + "' has not confirmed that it leads", null);
+        throw new LogFailure("The node '" + to + "' has not confirmed that it is the leader", null);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

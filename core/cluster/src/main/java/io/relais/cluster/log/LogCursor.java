@@ -61,7 +61,7 @@ public final class LogCursor implements AutoCloseable {
         LogRecord record = LogRecord.decode(stored);
         if (record == null || record.kind() != LogRecord.Kind.PROBE) {
           throw new LogFailure(
-              "A new cluster needs an empty log, but %s has records of %s. Choose another name in cluster.log. If nobody needs those records, you can also delete it"
+              "A new cluster needs an empty log, but %s has records from %s. Choose another name in cluster.log. If nobody needs those records, you can also delete that log"
                   .formatted(server, record == null ? "another program" : "another cluster"),
               null);
         }
@@ -114,7 +114,7 @@ public final class LogCursor implements AutoCloseable {
       long nowNanos = clock.nanos();
       if (nowNanos - heardNanos > server.timeout().toNanos()) {
         throw new IOException(
-            "No record has come from %s for %d ms".formatted(server, server.timeout().toMillis()));
+            "No record has arrived from %s for %d ms".formatted(server, server.timeout().toMillis()));
       }
       fetched.addAll(connection.read());
       heardNanos = fetched.isEmpty() ? heardNanos : nowNanos;

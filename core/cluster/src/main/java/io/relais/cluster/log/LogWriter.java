@@ -134,7 +134,7 @@ final class LogWriter implements AutoCloseable {
         deletedBefore = index;
       } catch (IOException e) {
         deletions.endAfter(DELETE_RETRY);
-        LOG.warn("The log grows, because old records cannot be deleted: {}", e.getMessage());
+        LOG.warn("The log is growing, because old records cannot be deleted: {}", e.getMessage());
       }
     }
   }
@@ -149,7 +149,7 @@ final class LogWriter implements AutoCloseable {
       requireWorking();
       long left = readNanos + timeout.toNanos() - clock.nanos();
       if (left <= 0) {
-        throw new IOException("The server of the log does not confirm what it gets");
+        throw new IOException("The log server is not confirming writes");
       }
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }

@@ -59,7 +59,7 @@ public final class AddressClaims {
     Clone before = clones.put(claimant.node(), clone);
     if (before == null || !before.address.equals(clone.address)) {
       LOG.warn(
-          "A copy of {} at {} is turned away, because {} still runs at {}",
+          "A copy of {} at {} was rejected, because {} is still running at {}",
           claimant.node(),
           clone.address,
           claimant.node(),
@@ -89,7 +89,7 @@ public final class AddressClaims {
           && there.node.equals(claimant.node)
           && there.process != claimant.process;
     } catch (IOException e) {
-      LOG.debug("{} does not answer at {}: {}", claimant.node, address, e.toString());
+      LOG.debug("{} is not responding at {}: {}", claimant.node, address, e.toString());
       return false;
     }
   }

@@ -56,7 +56,7 @@ public interface Bus {
   ///
   /// @throws IOException if the node does not answer
   default byte[] ask(String node, byte[] question) throws IOException {
-    throw new IOException(node + " answers no questions");
+    throw new IOException(node + " does not accept requests");
   }
 
   /// Answers the questions of other nodes from now on, each on its own thread.

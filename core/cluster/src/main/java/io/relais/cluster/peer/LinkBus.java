@@ -166,7 +166,7 @@ final class LinkBus implements Bus {
       } catch (IOException e) {
         LOG.debug("The link to {} has broken: {}", node, e.toString());
       } catch (RuntimeException e) { // must not keep the nodes apart for good
-        LOG.error("The link to {} is opened again because of an internal error", node, e);
+        LOG.error("Reopening the link to {} because of an internal error", node, e);
       } finally {
         other.open = null;
         close(link); // an interrupt ends no blocked write, and closing TLS would wait for that
@@ -220,7 +220,7 @@ final class LinkBus implements Bus {
     }
     if (waiting.bytes.get() > waiting.bytesMax) {
       if (!waiting.link.plain.isClosed()) {
-        LOG.warn("{} does not keep up, so the link to it is opened again", node);
+        LOG.warn("{} is not keeping up, so the link to it is being reopened", node);
         close(waiting.link);
       }
       return false;
@@ -234,7 +234,7 @@ final class LinkBus implements Bus {
     try {
       link.plain.close();
     } catch (IOException e) {
-      LOG.debug("A link did not close well: {}", e.toString());
+      LOG.debug("A link did not close cleanly: {}", e.toString());
     }
   }
 

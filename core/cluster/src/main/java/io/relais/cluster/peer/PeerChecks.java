@@ -173,7 +173,7 @@ public final class PeerChecks {
         network.checkSoon(other);
       }
     } catch (IOException e) {
-      LOG.trace("{} does not answer at {}: {}", other, at, e.toString());
+      LOG.trace("{} is not responding at {}: {}", other, at, e.toString());
     }
   }
 
@@ -203,7 +203,7 @@ public final class PeerChecks {
       }
       return Optional.of(presence);
     } catch (IOException e) {
-      LOG.trace("{} does not answer: {}", other, e.toString());
+      LOG.trace("{} is not responding: {}", other, e.toString());
       incompatible.compute(
           other, (unused, unused2) -> e instanceof IncompatibleNode ? e.getMessage() : null);
       onSilent(other, e instanceof SocketException || e instanceof EOFException);

@@ -547,7 +547,7 @@ public final class Peers implements PeerView, AutoCloseable {
     try (socket) {
       var link = new Link(socket, tls, false);
       if (link.in.readInt() != MAGIC) {
-        warn("{} is no node of this version of Relais", socket.getRemoteSocketAddress());
+        warn("{} is not a node running this version of Relais", socket.getRemoteSocketAddress());
         return;
       }
       ClusterFormats formats = ClusterFormats.read(link.in);
@@ -566,17 +566,17 @@ public final class Peers implements PeerView, AutoCloseable {
       }
       IncompatibleNode.check(other, formats, formats());
       if (kind >= Request.values().length) {
-        LOG.debug("The node '{}' sent a request of a later version: {}", other, kind);
+        LOG.debug("The node '{}' sent a request from a later version: {}", other, kind);
       } else if (!link.readName().equals(node)) {
-        warn("A request of the node '{}' is not meant for this node", other);
+        warn("A request from node '{}' is not meant for this node", other);
       } else if (!cluster.equals(duties.presence().cluster())) {
         if (!duties.presence().cluster().isEmpty()) { // else this node is about to join
-          warn("The node '{}' belongs to another cluster and is turned away", other);
+          warn("The node '{}' belongs to another cluster and was rejected", other);
         }
       } else if (kind == Request.ROSTER.ordinal()) { // also from members that are new to this node
         duties.onRoster(Roster.decode(link.in.readUTF()));
       } else if (!checks.isMember(other)) {
-        warn("The node '{}' is not a member of the cluster and is turned away", other);
+        warn("The node '{}' is not a member of the cluster and was rejected", other);
       } else {
         Request request = Request.values()[kind];
         guests.enter(socket, kind(other, request), request.connectionsMax);
@@ -586,7 +586,9 @@ public final class Peers implements PeerView, AutoCloseable {
       warn("{}", e.getMessage());
     } catch (SSLException e) {
       warn(
-          "A node at {} cannot talk to this one. Unless it has just stopped, their certificates (cluster.tls) are of different authorities or have expired, a clock is wrong, or one of them does not use TLS: {}",
+          "A node at {} cannot talk to this one. Unless it has just stopped, their certificates"
+              + " (cluster.tls) are from different CAs or have expired, a clock is wrong, or one of the nodes"
+              + " does not use TLS: {}",
           socket.getInetAddress().getHostAddress(),
           e.getMessage());
     } catch (IllegalArgumentException e) {
@@ -594,7 +596,7 @@ public final class Peers implements PeerView, AutoCloseable {
     } catch (EOFException e) {
       LOG.debug("A node has closed its connection");
     } catch (IOException e) {
-      LOG.debug("The connection of a node broke off: {}", e.toString());
+      LOG.debug("The connection from a node was lost: {}", e.toString());
     } finally {
       guests.leave(socket);
     }
@@ -647,7 +649,7 @@ public final class Peers implements PeerView, AutoCloseable {
               "relais-entries-" + other,
               () -> EntryLinks.receive(link, request == Request.ANSWERED_ENTRY, duties::onEntry));
         } catch (StoreFailure e) {
-          warn("An entry of the node '{}' is refused: {}", other, e.getMessage());
+          warn("An entry from node '{}' was refused: {}", other, e.getMessage());
         }
       }
     }
@@ -679,7 +681,7 @@ public final class Peers implements PeerView, AutoCloseable {
     try {
       server.close();
     } catch (IOException e) {
-      LOG.debug("The listener for other nodes did not close well: {}", e.toString());
+      LOG.debug("The listener for other nodes did not close cleanly: {}", e.toString());
     }
     wakes.values().forEach(Semaphore::release);
     bus.close();

@@ -110,7 +110,7 @@ public final class Transfers {
   /// Accepts only the name of a file, without a path.
   private static String plain(String name) throws IOException {
     if (!name.matches("[A-Za-z0-9_.-]+") || name.startsWith(".")) {
-      throw new IOException("The other node sends a file named '" + name + "'");
+      throw new IOException("The other node sent a file named '" + name + "'");
     }
     return name;
   }

@@ -29,7 +29,7 @@ public final class ByteReader {
   private void need(int count) {
     if (count < 0 || array.length - at < count) {
       throw new StoreFailure(
-          "A record of %d bytes ends where %d more are due at %d"
+          "A record of %d bytes is truncated: expected %d more bytes at offset %d"
               .formatted(array.length, count, at));
     }
   }

@@ -10,7 +10,7 @@ public interface TableEngine {
   record Damage(Path file, long offset) {
     @Override
     public String toString() {
-      return "%s at byte %d: the record is damaged, and what was synced after it follows"
+      return "%s at byte %d: the record is damaged, and is followed by data that was synced later"
           .formatted(file, offset);
     }
   }

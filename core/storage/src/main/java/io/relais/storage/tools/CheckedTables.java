@@ -135,7 +135,7 @@ final class CheckedTables {
   static <T> T whole(ByteReader from, Reading<T> parts) {
     T read = parts.read(from);
     if (!from.isAtEnd()) {
-      throw new Wrong("%d bytes more than it should have".formatted(from.left()));
+      throw new Wrong("%d unexpected trailing bytes".formatted(from.left()));
     }
     return read;
   }
@@ -186,10 +186,10 @@ final class CheckedTables {
   /// Looks for records where there should be none.
   void findAny() {
     attempt(
-        "the record of the whole",
+        "the store metadata record",
         () -> {
           try (Cursor cursor = tables.cursor(new byte[0], new byte[] {(byte) 255})) {
-            require(!cursor.isValid(), "it is not there, and other records are");
+            require(!cursor.isValid(), "it is missing, but other records exist");
           }
         });
   }
@@ -198,7 +198,7 @@ final class CheckedTables {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new Wrong("'%s' is no filter: %s".formatted(text, e.getMessage()));
+      throw new Wrong("'%s' is not a valid filter: %s".formatted(text, e.getMessage()));
     }
   }
 }

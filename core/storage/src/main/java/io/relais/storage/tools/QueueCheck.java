@@ -121,29 +121,29 @@ final class QueueCheck {
       size += messageBytes[0] + QueueEntry.OVERHEAD_BYTES;
     }
     if (isGone) {
-      tables.expect(where, queue == null, "it is to be swept, and still has a record");
+      tables.expect(where, queue == null, "it is marked for deletion, but still has a record");
       return;
     }
     found.queues++;
     found.queuedMessages += count;
-    tables.expect(where, place != null, "it belongs to no session and to no group");
+    tables.expect(where, place != null, "it belongs to no session or group");
     if (place != null && !place.isSession() && count > 0) {
       holding.add(place.name());
     }
     if (queue == null) {
-      tables.expect(where, count == 0, "it has %d entries and no record", count);
+      tables.expect(where, count == 0, "it has %d entries but no record", count);
       return;
     }
     tables.expect(
         where,
         queue.head() <= queue.next(),
-        "it begins at %d and the next entry gets %d",
+        "it begins at %d, but its next sequence number is %d",
         queue.head(),
         queue.next());
     tables.expect(
-        where, queue.count() == count, "%d entries are counted, %d there", queue.count(), count);
+        where, queue.count() == count, "expected %d entries, found %d", queue.count(), count);
     tables.expect(
-        where, queue.bytes() == size, "%d bytes are counted, %d there", queue.bytes(), size);
+        where, queue.bytes() == size, "expected %d bytes, found %d", queue.bytes(), size);
   }
 
   /// @return the bytes of its message
@@ -157,11 +157,11 @@ final class QueueCheck {
       found.bytes += message.bytes();
       require(
           message.bytes() == head.messageBytes(),
-          "it says that its message has %d bytes, and it has %d",
+          "its message should have %d bytes, but has %d",
           head.messageBytes(),
           message.bytes());
     } else {
-      require(record.isAtEnd(), "%d bytes more than it should have", record.left());
+      require(record.isAtEnd(), "%d unexpected trailing bytes", record.left());
       byte[] counted = tables.get(Keys.number(key, Keys.REFERENCES, head.pooledId()));
       if (counted != null) { // if it is missing, [RecordCheck] finds that
         var count = new ByteReader(counted);
@@ -169,7 +169,7 @@ final class QueueCheck {
         long pooledBytes = count.variable();
         require(
             pooledBytes == head.messageBytes(),
-            "it says that message %d has %d bytes, and it has %d",
+            "message %d should have %d bytes, but has %d",
             head.pooledId(),
             head.messageBytes(),
             pooledBytes);
@@ -178,7 +178,7 @@ final class QueueCheck {
     require(head.qos() == 1 || head.qos() == 2, "its QoS is %d", head.qos());
     require(
         queue == null || sequence >= queue.head() && sequence < queue.next(),
-        "it is outside of its queue, which goes from %d to below %d",
+        "it is outside its queue, which runs from %d to %d (exclusive)",
         queue == null ? 0 : queue.head(),
         queue == null ? 0 : queue.next());
     return head.messageBytes();

@@ -58,19 +58,19 @@ final class RecordCheck {
       return;
     }
     tables.attempt(
-        "the record of the whole", () -> meta = whole(new ByteReader(stored), Meta::read));
+        "the store metadata record", () -> meta = whole(new ByteReader(stored), Meta::read));
     found.meta = meta;
     tables.each(
         Keys.LIMITS, "limits", (at, value) -> whole(new ByteReader(value), StoreLimits::read));
     tables.each(Keys.NODE, "node", (at, value) -> whole(new ByteReader(value), Nodes.Last::read));
     tables.each(Keys.USER, "user", this::user);
     tables.each(Keys.DOCUMENT, "document", this::document);
-    tables.each(Keys.GARBAGE, "queue to be swept", this::garbage);
+    tables.each(Keys.GARBAGE, "queue marked for deletion", this::garbage);
     tables.each(Keys.SESSION, "session", this::session);
     tables.each(Keys.WILL, "will", this::will);
     tables.each(
         Keys.WILL_TOPIC,
-        "topic of a will",
+        "will topic",
         (at, value) -> whole(new ByteReader(value), ByteReader::variable));
     tables.each(Keys.GROUP, "group", this::group);
     tables.each(Keys.SUBSCRIPTION, "subscription", this::subscription);
@@ -78,11 +78,11 @@ final class RecordCheck {
     tables.attempt("the queues", queues::run);
     members.forEach(this::hasPurpose);
     tables.each(Keys.RELEASED, "PUBREC", this::released);
-    tables.each(Keys.PACKET_ID, "other packet id", this::otherPacketId);
-    tables.each(Keys.RECEIVED, "packet id", this::received);
+    tables.each(Keys.PACKET_ID, "alternate packet ID", this::otherPacketId);
+    tables.each(Keys.RECEIVED, "packet ID", this::received);
     tables.each(Keys.ORIGIN, "origin", this::origin);
     tables.each(Keys.POOLED, "message", this::message);
-    tables.each(Keys.REFERENCES, "count of references", this::count);
+    tables.each(Keys.REFERENCES, "reference count", this::count);
     tables.each(Keys.RETAINED, "retained message", this::retained);
     tables.each(Keys.DELAYED, "delayed message", this::delayed);
     tables.each(Keys.DUE, "due", this::due);
@@ -94,7 +94,7 @@ final class RecordCheck {
   private void numberOf(long number, String what) {
     require(
         number > 0 && number <= meta.lastNumber(),
-        "%s has the number %d, and the last that was given is %d",
+        "%s has the number %d, but the last number assigned is %d",
         what,
         number,
         meta.lastNumber());
@@ -112,7 +112,7 @@ final class RecordCheck {
   private void document(byte[] at, byte[] value) {
     var parts = new ByteReader(at, 1);
     require(!parts.string().isEmpty(), "it is in no collection");
-    require(parts.left() > 0, "it has no id");
+    require(parts.left() > 0, "it has no ID");
     whole(new ByteReader(value), ByteReader::string);
   }
 
@@ -129,21 +129,21 @@ final class RecordCheck {
     place(session.queue.id, new QueueCheck.Place("client '" + clientId + "'", true));
     require(
         session.epoch > 0 && session.epoch <= meta.position(),
-        "its epoch is %d, and the position is %d",
+        "its epoch is %d, but the position is %d",
         session.epoch,
         meta.position());
     require(session.window >= 1, "its window is 0");
     var willDue = new Due.WillDue(clientId, session.epoch);
     isDue(session.willAt, willDue, "its will");
-    isDue(session.endAt, new Due.SessionExpired(clientId, session.epoch), "its end");
+    isDue(session.endAt, new Due.SessionExpired(clientId, session.epoch), "its expiry");
     require(
         session.owner != null || session.endAt.isSet() || session.expirySeconds == Command.NEVER,
-        "nobody is connected, and nothing will end it");
+        "no client is connected, but no expiry is scheduled");
     require(
-        !session.willAt.isSet() || session.willBytes > 0, "a will is due that it does not have");
+        !session.willAt.isSet() || session.willBytes > 0, "a will is scheduled, but the session has no will");
     require(
         session.willBytes == 0 || tables.get(Keys.text(key, Keys.WILL, clientId)) != null,
-        "its will is not there");
+        "its will is missing");
   }
 
   private void will(byte[] at, byte[] value) {
@@ -156,7 +156,7 @@ final class RecordCheck {
       StoredSession session = StoredSession.read(clientId, new ByteReader(stored), Queue::new);
       require(
           session.willBytes == size,
-          "it has %d bytes, and its session says %d",
+          "it has %d bytes, but its session says %d",
           size,
           session.willBytes);
     }
@@ -173,7 +173,7 @@ final class RecordCheck {
     }
     require(
         isScheduled(what, scheduled.millis(), scheduled.number()),
-        "%s is due at %d, and nothing of it is scheduled then",
+        "%s is due at %d, but is not scheduled for that time",
         whose,
         scheduled.millis());
   }
@@ -185,7 +185,7 @@ final class RecordCheck {
 
   private void group(byte[] at, byte[] value) {
     SubscriptionFilter filter = filter(text(at));
-    require(filter.isShared(), "it is no shared filter");
+    require(filter.isShared(), "it is not a shared filter");
     members.put(filter.text(), 0);
     place(whole(new ByteReader(value), ByteReader::u8), new QueueCheck.Place(filter.text(), false));
   }
@@ -209,7 +209,7 @@ final class RecordCheck {
     require(clients.contains(clientId), "the client has no session");
     require(
         subscription.qos() <= 2 && subscription.retainHandling() <= 2,
-        "its options are no options");
+        "its options are invalid");
     switch (filter.kind()) {
       case PLAIN -> {}
       case REPLAY -> {
@@ -252,7 +252,7 @@ final class RecordCheck {
           Keys.subscription(key, holder.clientId(), filter("$exclusive/" + filter).text()).copy();
       require(
           tables.get(held) != null,
-          "client '%s' holds it, and does not subscribe to it",
+          "client '%s' holds it, but does not subscribe to it",
           holder.clientId());
     }
   }
@@ -260,25 +260,25 @@ final class RecordCheck {
   // ---- what belongs to entries
 
   private void released(byte[] at, byte[] value) {
-    require(value.length == 0, "%d bytes more than it should have", value.length);
+    require(value.length == 0, "%d unexpected trailing bytes", value.length);
     requireEntry(at);
   }
 
   private void otherPacketId(byte[] at, byte[] value) {
-    require(whole(new ByteReader(value), ByteReader::u2) > 0, "0 is no packet id");
+    require(whole(new ByteReader(value), ByteReader::u2) > 0, "0 is not a valid packet ID");
     requireEntry(at);
   }
 
   private void requireEntry(byte[] at) {
     byte[] entry = at.clone();
     entry[0] = Keys.ENTRY;
-    require(tables.get(entry) != null, "its entry is not there");
+    require(tables.get(entry) != null, "its entry is missing");
   }
 
   private void received(byte[] at, byte[] value) {
     var parts = new ByteReader(at, 1);
     queues.requireSession(parts.u8());
-    require(whole(parts, ByteReader::u2) > 0, "0 is no packet id");
+    require(whole(parts, ByteReader::u2) > 0, "0 is not a valid packet ID");
   }
 
   private void origin(byte[] at, byte[] value) {
@@ -288,7 +288,7 @@ final class RecordCheck {
     long sequence = whole(parts, ByteReader::u8);
     require(
         tables.get(Keys.pair(key, Keys.ENTRY, queue, sequence)) != null,
-        "its entry %d in queue %d is not there",
+        "its entry %d in queue %d is missing",
         sequence,
         queue);
     filter(whole(new ByteReader(value), ByteReader::string));
@@ -302,14 +302,14 @@ final class RecordCheck {
     numberOf(id, "it");
     found.bytes += message.bytes();
     byte[] counted = tables.get(Keys.number(key, Keys.REFERENCES, id));
-    require(counted != null, "its references are not counted");
+    require(counted != null, "its reference count is missing");
     if (counted != null) {
       var count = new ByteReader(counted);
       count.variable();
       long says = count.variable();
       require(
           says == message.bytes(),
-          "its count says that it has %d bytes, and it has %d",
+          "its reference count record says %d bytes, but the message has %d",
           says,
           message.bytes());
     }
@@ -319,7 +319,7 @@ final class RecordCheck {
     whole(new ByteReader(value), from -> CheckedTables.numbers(from, 2));
     byte[] message = at.clone();
     message[0] = Keys.POOLED;
-    require(tables.get(message) != null, "its message is not there");
+    require(tables.get(message) != null, "its message is missing");
   }
 
   private void references() {
@@ -333,7 +333,7 @@ final class RecordCheck {
                 tables.expect(
                     "message " + id,
                     counted == references,
-                    "%d references are counted, and %d places refer to it",
+                    "expected %d references, found %d",
                     counted,
                     references);
               }
@@ -343,7 +343,7 @@ final class RecordCheck {
                 found.damage(
                     CheckedTables.name(
                         from[0] == Keys.RETAINED ? "retained message" : "entry", from),
-                    "it refers to message " + id + ", which is not there");
+                    "it refers to message " + id + ", which is missing");
               }
             });
   }
@@ -358,7 +358,7 @@ final class RecordCheck {
       message = whole(record, Records::readMessage);
       found.bytes += message.bytes();
     } else {
-      require(record.isAtEnd(), "%d bytes more than it should have", record.left());
+      require(record.isAtEnd(), "%d unexpected trailing bytes", record.left());
       byte[] stored = tables.get(Keys.number(key, Keys.POOLED, head.pooledId()));
       if (stored == null) {
         return; // [#references] finds that
@@ -366,22 +366,22 @@ final class RecordCheck {
       message = Records.readMessage(new ByteReader(stored));
     }
     String topic = RetainedMessages.topic(at);
-    require(message.topic().equals(topic), "its message is to '%s'", message.topic());
+    require(message.topic().equals(topic), "its message has the topic '%s'", message.topic());
     require(
         message.bytes() == head.messageBytes(),
-        "it says that its message has %d bytes, and it has %d",
+        "its message should have %d bytes, but has %d",
         head.messageBytes(),
         message.bytes());
     require(
         message.expiresAtMillis() == head.expiresAtMillis(),
-        "it says that its message expires at %d, and that is %d",
+        "its message should expire at %d, but expires at %d",
         head.expiresAtMillis(),
         message.expiresAtMillis());
     if (head.expiresAtMillis() != 0) {
       var expiry = new Due.RetainedExpired(topic, head.expiresAtMillis(), head.expiryNumber());
       require(
           isScheduled(expiry, head.expiresAtMillis(), head.expiryNumber()),
-          "it expires at %d, and nothing of it is scheduled then",
+          "it expires at %d, but no expiry is scheduled for that time",
           head.expiresAtMillis());
     }
   }
@@ -397,7 +397,7 @@ final class RecordCheck {
     require(
         scheduled != null
             && Records.readDue(due, id, new ByteReader(scheduled)) instanceof Due.DelayedDue,
-        "it is due at %d, and nothing of it is scheduled then",
+        "it is due at %d, but is not scheduled for that time",
         due);
   }
 
@@ -413,7 +413,7 @@ final class RecordCheck {
           ofSession(clientId, epoch, millis, number);
       case Due.DelayedDue(long atMillis, long id) ->
           require(
-              tables.get(Keys.number(key, Keys.DELAYED, id)) != null, "its message is not there");
+              tables.get(Keys.number(key, Keys.DELAYED, id)) != null, "its message is missing");
       case Due.RetainedExpired(String topic, long atMillis, long own) -> {
         byte[] retained = tables.get(Keys.retained(key, topic.getBytes(UTF_8)));
         require(
@@ -440,7 +440,7 @@ final class RecordCheck {
 
   private void sums() {
     sum("messages in queues", meta.queuedMessages(), found.queuedMessages);
-    sum("bytes of all messages", meta.bytes(), found.bytes);
+    sum("message bytes in total", meta.bytes(), found.bytes);
     sum("retained messages", meta.retainedMessages(), found.retained);
     sum("bytes of retained messages", meta.retainedBytes(), found.retainedBytes);
     sum("delayed messages", meta.delayedMessages(), found.delayed);
@@ -448,9 +448,9 @@ final class RecordCheck {
 
   private void sum(String what, long counted, long there) {
     tables.expect(
-        "the record of the whole",
+        "the store metadata record",
         counted == there,
-        "%d %s are counted, %d there",
+        "expected %d %s, found %d",
         counted,
         what,
         there);

@@ -117,7 +117,7 @@ public final class StoreCheck {
     for (TableEngine.Damage damage : directory.engine().checkLog(state)) {
       found.damage(
           "%s at byte %d".formatted(damage.file(), damage.offset()),
-          "the record is damaged, and what was synced after it follows");
+          "the record is damaged, and is followed by data that was synced later");
     }
     if (directory.hasTables()) {
       try (Tables tables = directory.openTablesToRead(CACHE_BYTES)) {

@@ -57,7 +57,7 @@ public final class StoreImport implements AutoCloseable {
     if (!report.isSound()) {
       StoreCheck.Damage first = report.damages().getFirst();
       throw new InvalidItem(
-          "the items do not go together: %s%s"
+          "the items are inconsistent: %s%s"
               .formatted(
                   first,
                   report.damageCount() == 1

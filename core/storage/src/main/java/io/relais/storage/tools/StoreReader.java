@@ -174,7 +174,7 @@ public final class StoreReader {
   }
 
   private static StoreFailure notThere(long id) {
-    return new StoreFailure("Message " + id + " is referred to and is not there");
+    return new StoreFailure("Message " + id + " is referenced but missing");
   }
 
   private void session(String clientId, byte[] value, Entries entries) {
@@ -230,7 +230,7 @@ public final class StoreReader {
     }
     byte[] stored = tables.get(Keys.text(key, Keys.WILL, session.clientId).copy());
     if (stored == null) {
-      throw new StoreFailure("Client '" + session.clientId + "' has lost its will");
+      throw new StoreFailure("The will of client '" + session.clientId + "' is missing");
     }
     return Records.readWill(new ByteReader(stored));
   }

@@ -70,7 +70,7 @@ public final class StoreWriter {
   public void put(StoredItem item) throws InvalidItem {
     if ((header == null) != (item instanceof StoredItem.Header)) {
       throw new InvalidItem(
-          header == null ? "the header must come first" : "there is one header, at the beginning");
+          header == null ? "the header must come first" : "only one header is allowed, at the beginning");
     }
     switch (item) {
       case StoredItem.Header h -> header(h);
@@ -121,7 +121,7 @@ public final class StoreWriter {
   private void putOnce(ByteWriter at, String what) throws InvalidItem {
     byte[] bytes = at.copy();
     if (pending.contains(ByteBuffer.wrap(bytes)) || tables.get(bytes) != null) {
-      throw new InvalidItem(what + " comes a second time; each comes once");
+      throw new InvalidItem(what + " appears more than once");
     }
     pending.add(ByteBuffer.wrap(bytes));
     writes.put(at, value);
@@ -130,7 +130,7 @@ public final class StoreWriter {
   private void header(StoredItem.Header h) throws InvalidItem {
     if (!StoreFormat.KNOWN.contains(h.format())) {
       throw new InvalidItem(
-          "the format is %d, this version of Relais reads %s; import it with the version that wrote it"
+          "the format is %d, but this version of Relais reads %s; import it with the version that wrote it"
               .formatted(h.format(), StoreFormat.KNOWN));
     }
     header = h;
@@ -148,7 +148,7 @@ public final class StoreWriter {
   private long number(long number, String what) throws InvalidItem {
     if (number < 1 || number > header().lastNumber()) {
       throw new InvalidItem(
-          "the number of %s is %d, it is from 1 to lastNumber of the header, %d"
+          "the number of %s is %d, but must be from 1 to the header's lastNumber, %d"
               .formatted(what, number, header().lastNumber()));
     }
     return number;
@@ -167,7 +167,7 @@ public final class StoreWriter {
   private void session(StoredItem.Session s) throws InvalidItem {
     if (s.epoch() > header().position()) {
       throw new InvalidItem(
-          "the epoch of the session is %d, it is at most the position of the header, %d"
+          "the epoch of the session is %d, but must be at most the header's position, %d"
               .formatted(s.epoch(), header().position()));
     }
     var session = new StoredSession(s.clientId(), s.persistent(), new Queue(s.queue().queue()));
@@ -213,7 +213,7 @@ public final class StoreWriter {
       value.clear();
       putOnce(
           Keys.number(key, Keys.RECEIVED, s.queue().queue()).u2(id),
-          "packet id %d of '%s'".formatted(id, s.clientId()));
+          "packet ID %d of '%s'".formatted(id, s.clientId()));
     }
   }
 
@@ -221,20 +221,20 @@ public final class StoreWriter {
     return scheduled == null
         ? StoredSession.At.NEVER
         : new StoredSession.At(
-            scheduled.atMillis(), number(scheduled.number(), "what is due to a session"));
+            scheduled.atMillis(), number(scheduled.number(), "a scheduled session event"));
   }
 
   private void due(StoredSession.At at, Due what) throws InvalidItem {
     Records.writeDue(value.clear(), what);
     putOnce(
         Keys.pair(key, Keys.DUE, at.millis(), at.number()),
-        "what is due at %d with number %d".formatted(at.millis(), at.number()));
+        "the event scheduled at %d with number %d".formatted(at.millis(), at.number()));
   }
 
   private void group(StoredItem.Group g) throws InvalidItem {
     if (!g.filter().isShared()) {
       throw new InvalidItem(
-          "the group has the filter '%s', it is like $share/GROUP/FILTER or $queue/NAME/FILTER"
+          "the group has the filter '%s'; expected $share/GROUP/FILTER or $queue/NAME/FILTER"
               .formatted(g.filter().text()));
     }
     begin(g.queue(), true);
@@ -248,12 +248,12 @@ public final class StoreWriter {
     number(bounds.queue(), "a queue");
     if (bounds.head() < 0 || bounds.next() < bounds.head()) {
       throw new InvalidItem(
-          "the queue begins at %d and goes on at %d; head is 0 or more, and next not below it"
+          "the queue has head %d and next %d; head must be 0 or more, and next must not be less than head"
               .formatted(bounds.head(), bounds.next()));
     }
     endQueue();
     if (!queues.add(bounds.queue())) {
-      throw new InvalidItem("queue " + bounds.queue() + " comes a second time; each comes once");
+      throw new InvalidItem("queue " + bounds.queue() + " appears more than once");
     }
     queue = bounds;
     isGroup = ofGroup;
@@ -277,16 +277,16 @@ public final class StoreWriter {
     StoredItem.QueueBounds bounds = queue;
     if (bounds == null || e.queue() != bounds.queue()) {
       throw new InvalidItem(
-          "the entry is of queue %d; entries follow the session or group with their queue, and here that is %s"
+          "the entry belongs to queue %d; entries must follow the session or group that owns their queue, but the current queue is %s"
               .formatted(e.queue(), bounds == null ? "none" : Long.toString(bounds.queue())));
     }
     if (e.sequence() <= after || e.sequence() >= bounds.next()) {
       throw new InvalidItem(
-          "the sequence of the entry is %d; here it is from %d to below next of the queue, %d"
+          "the sequence of the entry is %d, but must be at least %d and less than the queue's next, %d"
               .formatted(e.sequence(), after + 1, bounds.next()));
     }
     if (e.qos() < 1 || e.qos() > 2) {
-      throw new InvalidItem("the qos of an entry is 1 or 2, not " + e.qos());
+      throw new InvalidItem("the qos of an entry must be 1 or 2, not " + e.qos());
     }
     int messageBytes = e.message() == null ? pooledBytes(e.pooledId()) : e.message().bytes();
     Records.writeEntry(
@@ -324,7 +324,7 @@ public final class StoreWriter {
     }
     byte[] stored = tables.get(Keys.number(key, table, id).copy());
     if (stored == null) {
-      throw new InvalidItem("message " + id + " is referred to; it must come before, and does not");
+      throw new InvalidItem("message " + id + " must be defined before it is referenced");
     }
     return stored;
   }
@@ -338,10 +338,10 @@ public final class StoreWriter {
             : r.message();
     if (!message.topic().equals(r.topic())) {
       throw new InvalidItem(
-          "topic '%s' cannot retain a message to '%s'".formatted(r.topic(), message.topic()));
+          "topic '%s' cannot retain a message published to '%s'".formatted(r.topic(), message.topic()));
     }
     if (message.payload().length == 0) {
-      throw new InvalidItem("a retained message has a payload; without one nothing is retained");
+      throw new InvalidItem("a retained message must have a payload; without one nothing is retained");
     }
     long at = message.expiresAtMillis();
     long number = 0;
@@ -429,7 +429,7 @@ public final class StoreWriter {
   /// @throws InvalidItem if there was no header, or a message that nobody refers to
   public void finish() throws InvalidItem {
     if (header == null) {
-      throw new InvalidItem("there is nothing; the first line is the header");
+      throw new InvalidItem("the input is empty; the first line must be the header");
     }
     endQueue();
     flush(false);
@@ -486,7 +486,7 @@ public final class StoreWriter {
             });
     if (unused[0] != 0) {
       throw new InvalidItem(
-          "message " + unused[0] + " is referred to by nothing; leave it out, or refer to it");
+          "message " + unused[0] + " is never referenced; remove it, or add a reference to it");
     }
   }
 }

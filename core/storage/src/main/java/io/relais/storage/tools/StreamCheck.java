@@ -37,7 +37,7 @@ final class StreamCheck {
 
   void run() {
     tables.each(Keys.STREAM, "stream", this::stream);
-    tables.each(Keys.BLOCK, "block of a stream", this::block);
+    tables.each(Keys.BLOCK, "stream block", this::block);
     for (Seen seen : streams.values()) {
       StreamState stream = seen.stream;
       tables.expect(
@@ -65,7 +65,7 @@ final class StreamCheck {
             (name, position) ->
                 require(
                     position.offset() >= stream.first() && position.offset() <= stream.next(),
-                    "its follower '%s' is at offset %d, which it does not have",
+                    "its follower '%s' is at offset %d, which is outside the stream",
                     name,
                     position.offset()));
   }
