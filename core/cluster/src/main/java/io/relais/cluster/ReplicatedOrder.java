@@ -426,7 +426,7 @@ final class ReplicatedOrder implements Order {
         LOG.warn("The cluster's log is not responding: nothing is acknowledged until it responds");
       } else if (peers == null || !peers.isLogPaused()) {
         LOG.warn(
-            "The cluster has no leader: nothing is acknowledged until a majority elects one");
+            "No node leads the cluster: nothing is acknowledged until a majority agrees on one");
       }
     }
   }
