@@ -139,7 +139,7 @@ public final class ApiClient implements AutoCloseable {
       throws IOException {
     JsonNode answer = call(method, path, body);
     if (answer == null) {
-      throw new ApiFailure("The node did not answer " + method + " " + path, null);
+      throw new ApiFailure("The node did not respond to " + method + " " + path, null);
     }
     // A newer node may send more fields.
     return Json.MAPPER
@@ -215,10 +215,10 @@ public final class ApiClient implements AutoCloseable {
       return response;
     } catch (ConnectException | HttpConnectTimeoutException e) {
       throw new IOException(
-          "Nothing answers at " + base + "; is the node running, and is this its URL?", e);
+          "Cannot connect to " + base + "; is the node running, and is this its URL?", e);
     } catch (HttpTimeoutException e) {
       throw new IOException(
-          "The node at %s did not answer within %d s; it may be frozen or overloaded"
+          "The node at %s did not respond within %d s; it may be frozen or overloaded"
               .formatted(base, request.timeout().orElse(timeout).toSeconds()),
           e);
     } catch (SSLException e) {
@@ -228,7 +228,7 @@ public final class ApiClient implements AutoCloseable {
           e);
     } catch (IOException e) {
       throw new IOException(
-          "%s did not answer like a web server; is this the port of the API, which is 18083 by default? %s"
+          "%s did not send a valid HTTP response; is this the API port, which is 18083 by default? %s"
               .formatted(
                   base,
                   base.getScheme().equals("https")
@@ -251,7 +251,7 @@ public final class ApiClient implements AutoCloseable {
     try {
       return ApiFailure.of(Json.MAPPER.readValue(body, Problem.class));
     } catch (JacksonException e) {
-      return new ApiFailure("The node answered with status " + status, null);
+      return new ApiFailure("The node responded with status " + status, null);
     }
   }
 

@@ -10,5 +10,6 @@ import java.util.List;
 public record StoredSecrets(boolean any, boolean keyInBackups, List<String> missing) {
   /// The warning for [#keyInBackups].
   public static final String READABLE =
-      "Whoever has a backup can read the stored secrets. To change that, set secrets.key-in-backups to false, and keep a copy of the key; see docs/secrets.md";
+      "Anyone with a backup can read the stored secrets. To change that, set secrets.key-in-backups to"
+          + " false, and keep a copy of the key; see docs/secrets.md";
 }

@@ -254,7 +254,7 @@ final class AuthenticationSources implements AutoCloseable {
                   try {
                     Thread.sleep(UNTIL_CLOSED);
                   } catch (InterruptedException e) {
-                    LOG.debug("Sources of before are closed at once, since the node ends");
+                    LOG.debug("Closing the previous sources immediately, because the node is stopping");
                   }
                   Node.closeAll(old);
                 }));

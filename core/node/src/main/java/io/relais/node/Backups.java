@@ -89,7 +89,7 @@ public final class Backups {
   void measure(Meters meters) {
     meters.gauge(
         "backup.last.timestamp.seconds",
-        "When any node last sent a whole backup; 0: never",
+        "When any node last sent a complete backup; 0 means never",
         requireNonNullElse(times().get(LAST), 0L));
   }
 }

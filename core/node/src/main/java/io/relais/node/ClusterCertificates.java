@@ -71,7 +71,7 @@ public final class ClusterCertificates {
       if (files != null) { // otherwise, a file is just being replaced
         failed = files;
         LOG.warn(
-            "The changed certificates of the cluster do not work, so the old ones stay in use: {}",
+            "The new cluster certificates do not work, so the old ones stay in use: {}",
             e.getMessage());
       }
     }
@@ -104,7 +104,7 @@ public final class ClusterCertificates {
       made.trust.checkClientTrusted(all, ANY_KEY_EXCHANGE);
     } catch (CertificateException e) {
       throw new IOException(
-          "%s does not fit the authority in %s, is not valid at the time of this machine, or is not for both servers and clients: %s"
+          "%s is not signed by the CA in %s, is not valid according to this machine's clock, or does not allow both server and client authentication: %s"
               .formatted(settings.certificate(), settings.ca(), e.getMessage()),
           e);
     }

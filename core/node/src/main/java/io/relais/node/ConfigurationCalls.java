@@ -47,7 +47,7 @@ import tools.jackson.databind.JsonNode;
 /// Owner: its lock, so there is only one change at a time.
 public final class ConfigurationCalls {
   private static final String DRY_RUN = "dryRun";
-  private static final String DRY_RUN_IS = "Only report mistakes, or what would change";
+  private static final String DRY_RUN_IS = "Only report errors, or what would change";
 
   private final RunningConfiguration running;
   private final Administration broker;
@@ -109,7 +109,7 @@ public final class ConfigurationCalls {
         .get(
             "/api/v1/configuration",
             Role.OPERATOR,
-            "List every key with its value, where the value comes from, and when changes apply")
+            "List every setting with its value, where the value comes from, and when changes apply")
         .givesPageOf(ConfigurationKey.class)
         .of(NodeScope.CHOSEN)
         .handler(this::keys);
@@ -117,7 +117,7 @@ public final class ConfigurationCalls {
         .get(
             "/api/v1/configuration/warnings",
             Role.OPERATOR,
-            "List what looks wrong about the configuration")
+            "List configuration warnings")
         .gives(ConfigurationWarnings.class)
         .of(NodeScope.CHOSEN)
         .handler(unused -> new ConfigurationWarnings(review.currentWarnings()));
@@ -125,7 +125,7 @@ public final class ConfigurationCalls {
         .patch(
             "/api/v1/configuration",
             Role.ADMINISTRATOR,
-            "Change one or more keys; if one value is wrong, nothing changes")
+            "Change one or more settings; if any value is invalid, nothing changes")
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(ConfigurationPatch.class)
@@ -135,7 +135,7 @@ public final class ConfigurationCalls {
         .post(
             "/api/v1/configuration/reload",
             Role.ADMINISTRATOR,
-            "Read the configuration file again and apply the changes")
+            "Reload the configuration file and apply the changes")
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
@@ -146,14 +146,14 @@ public final class ConfigurationCalls {
         .get(
             "/api/v1/configuration/revisions",
             Role.OPERATOR,
-            "List past changes through the API, newest first")
+            "List changes made through the API, newest first")
         .givesPageOf(ConfigurationRevision.class)
         .handler(call -> Pages.of(revisions.newestFirst(), call, id -> inList(revisions.get(id))));
     operations
         .get(
             "/api/v1/configuration/revisions/{number}",
             Role.OPERATOR,
-            "Show a change, and all values that were set after it")
+            "Show a change and the resulting values")
         .gives(ConfigurationRevision.class)
         .handler(call -> shown(revision(number(call))));
     operations
@@ -290,7 +290,7 @@ public final class ConfigurationCalls {
         key -> Objects.equals(before.get(key), values.get(key)) || running.isForScopes(key));
     if (!keys.isEmpty()) {
       throw ApiException.forbidden(
-          "%s has scopes; only a key without scopes may change %s"
+          "%s has scopes; only an API key without scopes may change %s"
               .formatted(caller.name(), String.join(", ", keys)));
     }
   }

@@ -190,7 +190,7 @@ record DeclaredConfiguration(
           "",
           "has "
               + KEPT
-              + ", but no secret is stored for this address; give it with from-file or from-env");
+              + ", but no secret is stored for this address; provide it with from-file or from-env");
     }
     return whole;
   }
@@ -202,7 +202,7 @@ record DeclaredConfiguration(
     for (String key : keys) {
       if (!Objects.equals(before.get(key), after.get(key))
           && !changes.differs(key, shown(key, before), shown(key, after))) {
-        changes.note("change", key, List.of("+ another secret"));
+        changes.note("change", key, List.of("+ secret changed"));
       }
     }
   }

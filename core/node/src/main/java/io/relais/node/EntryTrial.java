@@ -15,7 +15,7 @@ import java.net.Socket;
 ///
 /// Owner: any thread that may wait.
 public record EntryTrial(Node node) {
-  public static final String VALID = "The keys are valid";
+  public static final String VALID = "The settings are valid";
 
   /// @param entry the record of its keys
   /// @return what works
@@ -66,6 +66,6 @@ public record EntryTrial(Node node) {
     }
     return own == null
         ? wanted + " is free"
-        : "It can take the place of " + own.listener().name() + ", which has this port now";
+        : "It can replace " + own.listener().name() + ", which currently uses this port";
   }
 }

@@ -26,7 +26,7 @@ record FormerMemberCalls(TenantMembers members, RunningConfiguration running, Au
         .post(
             "/api/v1/tenants/{name}/release",
             Role.ADMINISTRATOR,
-            "Let the former members of a tenant connect without a tenant, and so see all tenants")
+            "Let a tenant's former members connect without a tenant, which lets them see all tenants")
         .query("member", String.class, "Only the user, group or listener with this name")
         .requiresUnscopedKey()
         .givesArrayOf(FormerMember.class)

@@ -55,8 +55,7 @@ final class LiveConfiguration implements RunningConfiguration {
       Pattern.compile("tenants\\.[^.]+\\.(connections|sessions|queues|stored-bytes|rates\\..+)");
 
   static final String CONFIG_REJECTED_WARNING =
-      "Revision {} of the configuration, which holds on all nodes, does not fit this one and has no"
-          + " effect here: {}";
+      "Revision {} of the cluster-wide configuration cannot be applied to this node and has no effect here: {}";
 
   private final Loaded start;
   private final ConfigurationSchema schema;
@@ -156,7 +155,7 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     String elsewhere = problem == null ? setElsewhere(known.key()) : null;
     if (elsewhere != null) {
-      problem = "is set in " + elsewhere + ", which decides";
+      problem = "is set in " + elsewhere + ", which takes precedence";
     }
     String value = value(shown, whole);
     String after = value(next, whole);
@@ -501,7 +500,7 @@ final class LiveConfiguration implements RunningConfiguration {
         continue;
       }
       LOG.info(
-          "Configuration: {} becomes {}, from {}{}",
+          "Configuration: {} changed to {} from {}{}",
           change.key(),
           Objects.requireNonNullElse(change.after(), "nothing"),
           Objects.requireNonNullElse(change.before(), "nothing"),

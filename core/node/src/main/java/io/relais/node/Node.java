@@ -334,7 +334,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
     try {
       var unused = administration.submit(change);
     } catch (IllegalStateException e) {
-      LOG.debug("The node ends before a hash is renewed: {}", e.getMessage());
+      LOG.debug("The node stopped before a password was rehashed: {}", e.getMessage());
     }
   }
 

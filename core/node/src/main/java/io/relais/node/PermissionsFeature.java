@@ -135,7 +135,7 @@ final class PermissionsFeature implements Feature {
     for (CachedPermissions one : sources) {
       String why = one.problem();
       if (why != null) {
-        all.add(new Trouble(FAILING, one.name(), one.name() + " gives no decision: " + why));
+        all.add(new Trouble(FAILING, one.name(), one.name() + " returned no decision: " + why));
       }
     }
     return all;
@@ -145,13 +145,13 @@ final class PermissionsFeature implements Feature {
     for (int i = 0; i < sources.size(); i++) {
       meters.counter(
           "permissions.requests",
-          "Questions to a source of permissions that its cache did not answer",
+          "Requests to a permission source (cache misses)",
           sources.get(i).requests(),
           "source",
           Integer.toString(i));
       meters.counter(
           "permissions.failures",
-          "Questions to a source of permissions without a decision",
+          "Requests to a permission source that returned no decision",
           sources.get(i).failures(),
           "source",
           Integer.toString(i));

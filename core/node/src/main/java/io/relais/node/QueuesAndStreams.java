@@ -41,7 +41,7 @@ final class QueuesAndStreams {
               broker.streams().configure(streams, configuration.limits().streamBytes()))
           .get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException unused) {
-      LOG.warn("The queues and streams take effect when the store answers again");
+      LOG.warn("The queues and streams take effect when the store responds again");
     } catch (ExecutionException e) {
       LOG.error("A configured queue was not created", e.getCause());
     } catch (InterruptedException unused) {

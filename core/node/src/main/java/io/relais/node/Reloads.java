@@ -40,13 +40,13 @@ public final class Reloads implements Feature {
                 .map(
                     why ->
                         new Trouble(
-                            FAILED, null, "The node runs with its old configuration: " + why))
+                            FAILED, null, "The node is still using its old configuration: " + why))
                 .toList());
     context.metrics(
         meters ->
             meters.gauge(
                 "config.last.reload.successful",
-                "0 while the last reload of the configuration has failed",
+                "0 if the last configuration reload failed, otherwise 1",
                 problem == null ? 1 : 0));
     if (file != null && context.configuration().reloadOnChange()) {
       watch = Worker.platform("reload", () -> context.listeners().isReady() ? poll(file) : PERIOD);
@@ -77,7 +77,7 @@ public final class Reloads implements Feature {
       List<String> warnings = review.review(plan.configuration(), false).warnings();
       plan.apply();
       onApplied(warnings);
-      LOG.info("Read the configuration again: {} keys changed", plan.changes().size());
+      LOG.info("Reloaded the configuration: {} settings changed", plan.changes().size());
       return;
     } catch (RunningConfiguration.ConfigRejectedException e) {
       errors = e.errors().stream().map(one -> one.field() + ": " + one.message()).toList();

@@ -174,7 +174,8 @@ public final class Settings {
     }
     if (tls.fromProgram() && given == null) {
       throw new IOException(
-          "tls.from-program works only for a listener of a program that calls tls of its builder; name a certificate");
+          "tls.from-program works only for a listener of an embedded broker whose application calls"
+              + " tls() on the builder; set a certificate");
     }
     Path certificate = tls.certificateIn(data);
     return new TlsSettings(

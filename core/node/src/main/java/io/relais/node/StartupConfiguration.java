@@ -42,7 +42,7 @@ record StartupConfiguration(
     Stored stored = LiveConfiguration.stored(given.schema(), store, keyring);
     for (String key : LiveConfiguration.leftOut(stored, store)) {
       LOG.warn(
-          "This setting of the API is ignored: {} {}", key, given.schema().problemWithSharing(key));
+          "Ignoring a setting made through the API: {} {}", key, given.schema().problemWithSharing(key));
     }
     try {
       Loaded loaded = stored == Stored.NONE ? given : given.withStored(stored);

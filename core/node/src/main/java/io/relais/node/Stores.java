@@ -136,7 +136,7 @@ final class Stores {
     long free = data.toFile().getUsableSpace();
     if (free < needed && data.toFile().getTotalSpace() > 0) {
       throw new IOException(
-          "The disk of %s has %d MiB free, but a start needs %d MiB; delete other files there, or enlarge it"
+          "The disk of %s has %d MiB free, but the node needs %d MiB to start; delete other files there, or enlarge the disk"
               .formatted(
                   data.toAbsolutePath().normalize(), free >> 20, Math.ceilDiv(needed, 1 << 20)));
     }

@@ -61,7 +61,7 @@ final class TenantsFeature implements Feature {
     context.routes(
         operations ->
             operations
-                .get("/api/v1/tenants", Role.VIEWER, "List the tenants, with what they use")
+                .get("/api/v1/tenants", Role.VIEWER, "List the tenants and their resource usage")
                 .givesPageOf(TenantStatus.class)
                 .handler(this::list));
     context.routes(new FormerMemberCalls(members, context.running(), context.api().audit())::addTo);
@@ -146,7 +146,7 @@ final class TenantsFeature implements Feature {
     meters.gauge(
         "sessions", "Persistent sessions of a tenant, on all nodes", tenant.stored().sessions());
     meters.gauge(
-        "stored.bytes", "Stored messages of a tenant, on all nodes", tenant.stored().bytes());
+        "stored.bytes", "Size of a tenant's stored messages, on all nodes", tenant.stored().bytes());
     meters.counter(
         "messages.received",
         "Messages from the clients of a tenant",
@@ -155,10 +155,10 @@ final class TenantsFeature implements Feature {
         "messages.sent", "Messages to the clients of a tenant", tenant.count(Tenant.Count.SENT));
     meters.counter(
         "received.bytes",
-        "Payloads from the clients of a tenant",
+        "Payload bytes received from a tenant's clients",
         tenant.count(Tenant.Count.RECEIVED_BYTES));
     meters.counter(
-        "sent.bytes", "Payloads to the clients of a tenant", tenant.count(Tenant.Count.SENT_BYTES));
+        "sent.bytes", "Payload bytes sent to a tenant's clients", tenant.count(Tenant.Count.SENT_BYTES));
   }
 
   private List<LimitCount> limits() {

@@ -91,7 +91,7 @@ public final class ApiRouter implements WebServer.Handler {
     } catch (IOException e) {
       throw e; // the client went away
     } catch (RejectedExecutionException | InterruptedException e) {
-      LOG.debug("The node stops before it answers a request: {}", e.toString());
+      LOG.debug("The node stopped before it responded to a request: {}", e.toString());
     } catch (Exception e) {
       LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
       fail(exchange, ApiException.internal(), foreign);
@@ -219,7 +219,7 @@ public final class ApiRouter implements WebServer.Handler {
     try {
       return URLDecoder.decode(text, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw ApiException.badRequest("The address is not encoded correctly: " + e.getMessage());
+      throw ApiException.badRequest("The URL is not encoded correctly: " + e.getMessage());
     }
   }
 

@@ -70,7 +70,7 @@ public final class AuditLog {
   private void noteLater(String id, AuditEntry entry) {
     if (waiting.incrementAndGet() > WAITING_MAX) {
       throw ApiException.noQuorum(
-          "Too many entries of the audit log wait for "
+          "Too many audit log entries are waiting for "
               + Objects.requireNonNull(broker.store().cluster()).missing());
     }
     shelf.putLater(id, entry);

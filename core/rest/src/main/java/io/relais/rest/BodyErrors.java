@@ -56,7 +56,7 @@ public final class BodyErrors {
     return type == Instant.class
         ? "a time like 2027-01-31T12:00:00Z"
         : type == String.class
-            ? "a text"
+            ? "a string"
             : type == boolean.class || type == Boolean.class
                 ? "true or false"
                 : type.isPrimitive() || Number.class.isAssignableFrom(type) ? "a number" : null;

@@ -150,7 +150,7 @@ public final class Call {
       if (!names.contains(name)) {
         throw ApiException.invalid(
             name,
-            "is not a parameter of this call"
+            "is not a parameter of this endpoint"
                 + (names.isEmpty() ? "" : "; use " + String.join(", ", names)));
       }
     }
@@ -226,7 +226,7 @@ public final class Call {
     try {
       return text == null ? standard : Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw ApiException.invalid("cursor", "is not a cursor from this call");
+      throw ApiException.invalid("cursor", "is not a cursor from this endpoint");
     }
   }
 

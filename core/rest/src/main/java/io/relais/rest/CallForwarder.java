@@ -83,7 +83,7 @@ public final class CallForwarder {
         List<String> missing = reachesOthers ? null : askOthers(operation, call).missing();
         if (missing != null) {
           throw ApiException.unavailable(
-              "This worked on all nodes except %s; repeat it when they answer again"
+              "This worked on all nodes except %s; repeat the request when they are reachable again"
                   .formatted(String.join(", ", missing)));
         }
         yield null;
@@ -167,6 +167,6 @@ public final class CallForwarder {
       }
     }
     throw ApiException.notFound(
-        "The node %s does not know %s".formatted(questions.self(), passed.operation));
+        "The node %s does not support %s".formatted(questions.self(), passed.operation));
   }
 }

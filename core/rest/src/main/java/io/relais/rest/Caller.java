@@ -64,14 +64,14 @@ public record Caller(
   public void needs(Role role, @Nullable String scope) {
     if (!this.role.includes(role)) {
       throw ApiException.forbidden(
-          "This needs the role %s, but %s has the role %s"
+          "This needs the %s role, but %s has the %s role"
               .formatted(ApiRouter.label(role), name, ApiRouter.label(this.role)));
     }
     if (scopes != null && (scope == null || !scopes.contains(scope))) {
       throw ApiException.forbidden(
           "This needs %s, but %s has %s"
               .formatted(
-                  scope == null ? "a key without scopes" : "the scope " + scope,
+                  scope == null ? "an API key without scopes" : "the scope " + scope,
                   name,
                   String.join(", ", scopes.stream().sorted().toList())));
     }

@@ -106,7 +106,7 @@ public final class EventStream implements AutoCloseable {
       if (!call.holds()) {
         send(
             "end",
-            Map.of("reason", "the token or key has expired, or has lost the right to listen"));
+            Map.of("reason", "the token or API key has expired, or no longer has access to this stream"));
         return false;
       }
     }

@@ -33,7 +33,7 @@ public final class LimitException extends ApiException {
         429,
         TYPES + "too-many-attempts",
         "Too many attempts",
-        "Signing in failed too often from this address; try again in " + seconds + " s",
+        "Too many failed sign-in attempts from this address; try again in " + seconds + " s",
         Map.of("Retry-After", Long.toString(seconds)),
         Reason.SIGN_IN);
   }
@@ -48,7 +48,7 @@ public final class LimitException extends ApiException {
         503,
         BLANK,
         "Unavailable",
-        "There are too many large answers at once; try again, or ask for less with `limit`",
+        "There are too many large responses at once; try again, or request fewer items with `limit`",
         Map.of("Retry-After", "5"),
         Reason.MEMORY);
   }

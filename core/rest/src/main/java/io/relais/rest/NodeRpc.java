@@ -86,7 +86,7 @@ public final class NodeRpc {
         }
         return reader().treeToValue(answer.content, answerType);
       } catch (JacksonException e) {
-        throw new IOException(node + " is still starting, or has another version", e);
+        throw new IOException(node + " is still starting, or runs a different version", e);
       }
     }
 
@@ -116,7 +116,7 @@ public final class NodeRpc {
             try {
               answers.put(node, answer.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
             } catch (ExecutionException | TimeoutException e) {
-              LOG.debug("{} did not answer '{}': {}", node, name, e.toString());
+              LOG.debug("{} did not respond to '{}': {}", node, name, e.toString());
               missing.add(node);
               if (e.getCause() instanceof ApiException failure) {
                 refused.put(node, failure);
@@ -158,13 +158,13 @@ public final class NodeRpc {
       Answerer<JsonNode, ?> answerer = answerers.get(asked.name);
       if (answerer == null) {
         throw ApiException.notFound(
-            "The node '%s' does not know '%s'".formatted(self(), asked.name));
+            "The node '%s' does not support '%s'".formatted(self(), asked.name));
       }
       answer = new Answered(null, Json.MAPPER.valueToTree(answerer.answer(asked.content)));
     } catch (ApiException e) {
       answer = new Answered(e.problem(), Json.MAPPER.nullNode());
     } catch (Exception e) {
-      LOG.error("Cannot answer the question of another node", e);
+      LOG.error("Cannot handle a request from another node", e);
       answer = new Answered(ApiException.internal().problem(), Json.MAPPER.nullNode());
     }
     return Json.MAPPER.writeValueAsBytes(answer);

@@ -112,9 +112,9 @@ public final class OpenApi {
       to.put(
           "description",
           operation.scope() == null
-              ? "Needs the role %s. API keys with scopes cannot use this call."
+              ? "Requires the %s role. API keys with scopes cannot use this endpoint."
                   .formatted(ApiRouter.label(operation.role()))
-              : "Needs the role %s. API keys with scopes need the scope %s."
+              : "Requires the %s role. API keys with scopes need the %s scope."
                   .formatted(ApiRouter.label(operation.role()), operation.scope()));
       ArrayNode security = to.putArray("security");
       ArrayNode scopes = security.addObject().putArray("bearer");
@@ -158,7 +158,7 @@ public final class OpenApi {
     content(operation.result(), good);
     responses
         .putObject("default")
-        .put("description", "The problem")
+        .put("description", "Error details")
         .putObject("content")
         .putObject("application/problem+json")
         .set("schema", schema(Problem.class));

@@ -20,7 +20,7 @@ public final class Operations {
       new Query("cursor", String.class, "The value of `next` from the previous page");
 
   private static final Query NODE =
-      new Query("node", String.class, "In a cluster, ask only this node");
+      new Query("node", String.class, "In a cluster, query only this node");
 
   private final List<Operation> all = new ArrayList<>();
   private final Map<String, ForeignEndpoint> foreign = new HashMap<>();

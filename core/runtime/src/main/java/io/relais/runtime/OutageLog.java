@@ -26,9 +26,9 @@ public final class OutageLog {
     if (problem == null) {
       log.info("The {} works again", subject);
     } else if (logged == null) {
-      log.warn("The {} fails, and its messages wait: {}", subject, problem);
+      log.warn("The {} is failing, and its messages are waiting: {}", subject, problem);
     } else {
-      log.warn("The {} still fails, for another reason: {}", subject, problem);
+      log.warn("The {} is still failing, for a different reason: {}", subject, problem);
     }
     logged = problem;
   }

@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 /// reach.
 public final class WebService {
   public static final String PROXY_REFUSES =
-      "the proxy does not connect there, see proxy.url and proxy.no-proxy";
+      "the proxy did not connect to it, see proxy.url and proxy.no-proxy";
   public static final String PROXY_LOGIN =
-      "the proxy wants a login, which Relais cannot give, see proxy.url and proxy.no-proxy";
+      "the proxy requires authentication, which Relais does not support, see proxy.url and proxy.no-proxy";
 
   private static final Pattern WEB = Pattern.compile("(?i)\\s*https?:.*", Pattern.DOTALL);
   private static final Pattern SECONDS = Pattern.compile("\\d+(\\.\\d+)?");
@@ -196,12 +196,12 @@ public final class WebService {
           "its host name is unknown";
       case UnknownHostException unused -> "its host name is unknown";
       case ConnectException unused -> "nothing is listening there";
-      case HttpTimeoutException unused -> "it did not answer in time";
-      case TimeoutException unused -> "it did not answer in time";
+      case HttpTimeoutException unused -> "it did not respond in time";
+      case TimeoutException unused -> "it did not respond in time";
       case SSLException e -> "TLS failed: " + e.getMessage();
       case IOException e when String.valueOf(e.getMessage()).startsWith("Tunnel failed") ->
           PROXY_REFUSES;
-      case null, default -> "it did not answer like a web server";
+      case null, default -> "it did not send a valid HTTP response";
     };
   }
 }

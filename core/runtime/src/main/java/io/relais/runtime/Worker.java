@@ -73,7 +73,7 @@ public final class Worker implements AutoCloseable {
         pause(step());
       }
     } catch (InterruptedException e) {
-      LOG.debug("{} stops", thread.getName());
+      LOG.debug("{} is stopping", thread.getName());
     } finally {
       task.onStop();
     }
@@ -90,7 +90,7 @@ public final class Worker implements AutoCloseable {
       return task.step();
     } catch (RuntimeException e) {
       LOG.atLevel(!stopped && errorLog.tryStart() ? Level.ERROR : Level.DEBUG)
-          .log("{} has failed because of an internal error, and tries again", thread.getName(), e);
+          .log("{} failed because of an internal error, and will retry", thread.getName(), e);
       return AFTER_FAILURE;
     }
   }
@@ -122,7 +122,7 @@ public final class Worker implements AutoCloseable {
     close();
     try {
       if (!awaitEnd(timeout)) {
-        LOG.warn("{} is still busy, although it should stop", thread.getName());
+        LOG.warn("{} is still busy after being asked to stop", thread.getName());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -45,7 +45,7 @@ public interface Authenticator extends AutoCloseable {
         new LoginAnswer(Decision.UNKNOWN, null, Set.of(), null, null);
 
     public LoginAnswer {
-      Objects.requireNonNull(decision, "it has returned null");
+      Objects.requireNonNull(decision, "it returned null");
       groups = Set.copyOf(groups);
     }
 

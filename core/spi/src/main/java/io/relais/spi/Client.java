@@ -56,11 +56,11 @@ public interface Client {
   /// For what you want to remember about this connection. All plugins share the map, and any thread
   /// may change it.
   default Map<String, Object> attributes() {
-    throw new UnsupportedOperationException("This stand-in has no attributes");
+    throw new UnsupportedOperationException("This stub client has no attributes");
   }
 
   /// The node that it is connected to.
   default Broker broker() {
-    throw new UnsupportedOperationException("This stand-in has no broker");
+    throw new UnsupportedOperationException("This stub client has no broker");
   }
 }

@@ -66,7 +66,7 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
               .formatted(client.clientId(), topic, refusal.detail()));
     }
     return Stream.of(
-        "A message of '%s' to '%s' was refused: %s."
+        "A message from '%s' to '%s' was refused: %s."
             .formatted(
                 client.clientId(),
                 topic,
@@ -144,7 +144,7 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
         .limit(1)
         .map(
             visit ->
-                "'%s' was connected, and has left (%s)."
+                "'%s' was connected, and has disconnected (%s)."
                     .formatted(client.clientId(), visit.reason()));
   }
 }

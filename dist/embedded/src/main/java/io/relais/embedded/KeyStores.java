@@ -34,7 +34,7 @@ final class KeyStores {
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
-          "The key store cannot be used; check that it is loaded, and the password of its key: "
+          "The key store cannot be used; check that it is loaded and that the key password is correct: "
               + e.getMessage(),
           e);
     }

@@ -89,7 +89,7 @@ public final class Relais implements Broker, AutoCloseable {
         };
     try {
       if (!hasAdmin && loaded.configuration().acme() != null) {
-        throw new IOException("The section acme needs the dashboard, which gets the certificate");
+        throw new IOException("The acme section needs the dashboard, which obtains the certificate");
       }
       node =
           Node.start(
@@ -149,7 +149,7 @@ public final class Relais implements Broker, AutoCloseable {
   }
 
   private void stopBecauseOf(Throwable cause, Consumer<Throwable> onFailure) {
-    LOG.error("The broker stops, because it cannot go on", cause);
+    LOG.error("The broker is stopping because of a fatal error", cause);
     kill();
     onFailure.accept(cause);
   }

@@ -207,7 +207,7 @@ public final class RelaisBuilder {
       case Map<?, ?> section -> section.forEach((name, inner) -> set(key + "." + name, inner));
       case null, default ->
           throw new IllegalArgumentException(
-              "%s is %s; give it a text, a number, a boolean, a Duration, Path, URI, List or Map"
+              "%s is %s; use a string, a number, a boolean, a Duration, Path, URI, List or Map"
                   .formatted(key, value == null ? "null" : "a " + value.getClass().getTypeName()));
     }
     return this;
@@ -235,7 +235,7 @@ public final class RelaisBuilder {
   private void requireNoFile() {
     if (file != null || yaml != null) {
       throw new IllegalStateException(
-          "Call yaml or configFile only once; to change single keys of it, use set");
+          "Call yaml or configFile only once; to change individual settings, use set");
     }
   }
 
@@ -314,7 +314,8 @@ public final class RelaisBuilder {
         && loaded.configuration().listeners().stream()
             .noneMatch(one -> one.tls() != null && one.tls().fromProgram())) {
       throw new IllegalArgumentException(
-          "No listener uses what tls has got; add one, like listen(\"tls://0.0.0.0:8883\")");
+          "No listener uses the configuration passed to tls(); add a TLS listener, like"
+              + " listen(\"tls://0.0.0.0:8883\")");
     }
     loaded.warnings().forEach(LOG::warn);
     if (isSet(loaded, "log.level") || isSet(loaded, "log.format")) {

@@ -49,7 +49,8 @@ final class ClientAdmission implements ApplicationListener<ApplicationEvent>, Au
     timer.schedule(
         () ->
             LOG.warn(
-                "MQTT clients still wait for the application to start. If a bean connects to this broker while it starts, set relais.open-early=true"),
+                "MQTT clients are still waiting for the application to start. If a bean connects to this"
+                    + " broker during startup, set relais.open-early=true"),
         WARNING_SECONDS,
         TimeUnit.SECONDS);
     return broker;
@@ -73,7 +74,7 @@ final class ClientAdmission implements ApplicationListener<ApplicationEvent>, Au
     } else if (event instanceof ContextClosedEvent && broker.isRunning()) {
       broker.closeClients();
       if (!broker.awaitListeners(LISTENERS)) {
-        LOG.warn("The application stops before its listeners have handled all MQTT messages");
+        LOG.warn("The application is stopping before its listeners have handled all MQTT messages");
       }
     }
   }

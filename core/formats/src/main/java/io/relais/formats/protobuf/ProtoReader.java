@@ -49,7 +49,7 @@ public final class ProtoReader {
   public int next() throws InvalidProtobuf {
     long tag = varint();
     if (tag < 8 || tag > 0xFFFF_FFFFL) {
-      throw invalid("no field begins");
+      throw invalid("a field tag is invalid");
     }
     field = (int) (tag >>> 3);
     nextPacked((int) tag & 7);
@@ -124,7 +124,7 @@ public final class ProtoReader {
 
   private void expect(int wireType) throws InvalidProtobuf {
     if (type != wireType) {
-      throw invalid("field " + field + " has another type than in the schema");
+      throw invalid("field " + field + " does not match its type in the schema");
     }
   }
 

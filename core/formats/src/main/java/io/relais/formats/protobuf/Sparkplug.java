@@ -77,7 +77,7 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
         case 3 -> sequence = from.number(VARINT);
         case 4 -> {
           if (from.text().equals("SPBV1.0_COMPRESSED")) {
-            throw new InvalidProtobuf("it is compressed, so switch that off at the edge node");
+            throw new InvalidProtobuf("it is compressed; turn off compression at the edge node");
           }
         }
         default -> from.skip();

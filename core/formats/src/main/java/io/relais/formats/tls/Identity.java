@@ -133,7 +133,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
       return false; // another curve or another length
     } catch (GeneralSecurityException e) {
       throw new IOException(
-          file + ": certificates with keys of the kind " + algorithm + " cannot be used", e);
+          file + ": certificates with keys of type " + algorithm + " cannot be used", e);
     }
   }
 

@@ -102,7 +102,7 @@ public final class Pem {
         blocks.add(new Block(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2))));
       } catch (IllegalArgumentException e) {
         throw new IOException(
-            file + ": what stands after BEGIN " + matcher.group(1) + " is no Base64");
+            file + ": the content after BEGIN " + matcher.group(1) + " is not valid Base64");
       }
     }
     return blocks;

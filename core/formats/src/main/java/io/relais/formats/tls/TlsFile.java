@@ -65,7 +65,7 @@ public record TlsFile(Path path, byte[] bytes) {
     return new IOException(
         cause instanceof NoSuchFileException
             ? path + ": not found"
-            : path + ": is not readable for the user '" + System.getProperty("user.name") + "'",
+            : path + ": is not readable by the user '" + System.getProperty("user.name") + "'",
         cause);
   }
 

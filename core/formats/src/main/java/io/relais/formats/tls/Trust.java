@@ -51,7 +51,7 @@ public final class Trust extends X509ExtendedTrustManager {
       factory.init(store);
       return factory;
     } catch (GeneralSecurityException e) {
-      throw new IOException("Cannot use the authorities: " + e.getMessage(), e);
+      throw new IOException("Cannot use the CA certificates: " + e.getMessage(), e);
     }
   }
 

@@ -171,7 +171,7 @@ public final class ChangeSet {
         before == null ? "add" : after == null ? "remove" : "change",
         name,
         details.isEmpty() && before != null && after != null
-            ? List.of("+ another order")
+            ? List.of("+ order changed")
             : details);
     return true;
   }

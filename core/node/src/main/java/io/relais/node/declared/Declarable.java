@@ -42,7 +42,7 @@ public interface Declarable {
     if (count > limit) {
       throw ApiException.invalid(
           "",
-          "would be %d, with those that are not declared, but the limit is %d"
+          "would have %d entries, including undeclared ones, but the limit is %d"
               .formatted(count, limit));
     }
   }

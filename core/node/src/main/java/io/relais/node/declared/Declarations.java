@@ -72,9 +72,9 @@ public final class Declarations {
         changes.errors.add(
             new FieldError(
                 name,
-                "is no section; use "
+                "is not a known section; use "
                     + String.join(", ", sections.keySet())
-                    + ". Keys of relais.yaml go below configuration"));
+                    + ". Settings from relais.yaml go under configuration"));
       }
     }
     Set<String> fresh = new HashSet<>();
@@ -133,7 +133,7 @@ public final class Declarations {
     CommandCodec.write(encoded, together);
     if (encoded.length() > COMMAND_BYTES_MAX) {
       throw ApiException.conflict(
-          "Nothing was changed, because the difference has more than 8 MiB; apply it in steps");
+          "Nothing was changed, because the changes exceed 8 MiB; apply them in steps");
     }
     Runnable commit =
         () -> {

@@ -64,7 +64,7 @@ final class Feed implements Broker.Listening {
         call(next.call);
       }
     } catch (InterruptedException e) {
-      LOG.debug("The listener of {} ends", name);
+      LOG.debug("The listener of {} is stopping", name);
     }
   }
 
@@ -94,7 +94,7 @@ final class Feed implements Broker.Listening {
     try {
       if (own != null && own != Thread.currentThread() && !own.join(FINISHING)) {
         LOG.warn(
-            "The listener of {} is interrupted, and misses {} calls", name, waiting.size() - 1);
+            "The listener of {} was interrupted, and will miss {} calls", name, waiting.size() - 1);
         close();
         own.interrupt();
       }

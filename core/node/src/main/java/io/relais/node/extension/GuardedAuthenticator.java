@@ -56,7 +56,7 @@ public record GuardedAuthenticator(
   private LoginAnswer ask(PluginClient client, @Nullable String username, byte[] password)
       throws Exception {
     return authenticator instanceof Authenticator.Detailed detailed
-        ? requireNonNull(detailed.answer(client, username, password), "it has returned null")
+        ? requireNonNull(detailed.answer(client, username, password), "it returned null")
         : new LoginAnswer(
             authenticator.authenticate(client, requireNonNull(username), password),
             username,
@@ -89,7 +89,7 @@ public record GuardedAuthenticator(
   private Answer refusal(String why) {
     return new Answer.Refuse(
         ReasonCode.BAD_USER_NAME_OR_PASSWORD,
-        guard.name().equals(HostExtensions.NAME) ? why : why + ", says the plugin " + guard.name());
+        guard.name().equals(HostExtensions.NAME) ? why : why + ", according to the plugin " + guard.name());
   }
 
   @Override

@@ -55,7 +55,7 @@ final class GuardedSink implements Sink {
       throw e;
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("The sink stops");
+      throw new InterruptedIOException("The sink is stopping");
     }
   }
 

@@ -66,7 +66,7 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                         Remote.oneLine(String.valueOf(failure.getMessage()))));
               } else { // the exception is not for the client
-                then.accept(new Failed("the plugin %s fails".formatted(link.guard.name())));
+                then.accept(new Failed("the plugin %s failed".formatted(link.guard.name())));
               }
             });
   }
@@ -80,7 +80,7 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
     var result =
         Objects.requireNonNull(
             interceptor.intercept(new PluginClient(client, broker.get()), given),
-            "it has returned null");
+            "it returned null");
     if (result == given) {
       return message;
     }

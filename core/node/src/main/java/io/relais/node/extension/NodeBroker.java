@@ -86,11 +86,11 @@ public final class NodeBroker implements Broker {
     try {
       if (!room.tryAcquire(bytes, ANSWER_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException(
-            "The message is not published, because the earlier ones get no answer");
+            "The message was not published, because earlier messages are still unacknowledged");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("The wait for the broker was interrupted", e);
+      throw new IllegalStateException("Interrupted while waiting for the broker", e);
     }
     CompletableFuture<?> answer;
     try {
@@ -304,13 +304,13 @@ public final class NodeBroker implements Broker {
           Objects.requireNonNull(e.getCause()).getMessage(), e.getCause());
     } catch (TimeoutException e) {
       throw new IllegalStateException(
-          "The broker did not answer within "
+          "The broker did not respond within "
               + ANSWER_SECONDS
-              + " s; it may still do what was asked",
+              + " s; the operation may still complete",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("The wait for the broker was interrupted", e);
+      throw new IllegalStateException("Interrupted while waiting for the broker", e);
     }
   }
 
@@ -320,7 +320,7 @@ public final class NodeBroker implements Broker {
       if (room.tryAcquire(bytesMax, 5, TimeUnit.SECONDS)) {
         room.release(bytesMax);
       } else {
-        LOG.warn("The broker stops before all messages of publishAsync have an answer");
+        LOG.warn("The broker is stopping before all publishAsync calls have completed");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -58,7 +58,7 @@ final class PluginFolder {
           .sorted()
           .toList();
     } catch (AccessDeniedException e) {
-      throw new IOException(folder + " is not readable for this user", e);
+      throw new IOException(folder + " is not readable by this user", e);
     }
   }
 
@@ -75,7 +75,7 @@ final class PluginFolder {
         in.transferTo(OutputStream.nullOutputStream());
       } catch (IOException e) {
         throw new IOException(
-            "%s is not a whole, readable jar: %s".formatted(jar, e.getMessage()), e);
+            "%s is not a complete, readable jar: %s".formatted(jar, e.getMessage()), e);
       }
       urls.add(jar.toUri().toURL());
     }
@@ -103,7 +103,7 @@ final class PluginFolder {
     if (found.isEmpty()) {
       loader.close();
       throw new IOException(
-          "%s names no plugin in META-INF/services/%s. If it is a library, put it into one folder with its plugin"
+          "%s declares no plugin in META-INF/services/%s. If it is a library, put it in a subfolder together with its plugin"
               .formatted(entry, Plugin.class.getName()));
     }
     return found;

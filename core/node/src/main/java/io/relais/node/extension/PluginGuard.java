@@ -92,7 +92,7 @@ public final class PluginGuard implements AutoCloseable {
                   answer.completeExceptionally(
                       note(
                           timeouts,
-                          "%s did not answer within %s".formatted(what, Units.duration(limit)),
+                          "%s did not respond within %s".formatted(what, Units.duration(limit)),
                           null));
                   running.cancel(true);
                 }
@@ -110,7 +110,7 @@ public final class PluginGuard implements AutoCloseable {
       answer.completeExceptionally(
           timer.isShutdown()
               ? new Failure("The node is stopping", e)
-              : note(timeouts, "has too many calls that wait", null));
+              : note(timeouts, "too many calls are waiting", null));
     }
     return answer;
   }
@@ -130,7 +130,7 @@ public final class PluginGuard implements AutoCloseable {
       CompletableFuture<T> answer) {
     Thread.currentThread().setContextClassLoader(loader);
     try {
-      answer.complete(Objects.requireNonNull(code.call(), "it has returned null"));
+      answer.complete(Objects.requireNonNull(code.call(), "it returned null"));
     } catch (Throwable e) { // also a class that is missing, or a stack overflow
       if (!answer.isDone()) {
         answer.completeExceptionally(expected.isInstance(e) ? e : onThrown(what, e));
@@ -185,12 +185,12 @@ public final class PluginGuard implements AutoCloseable {
 
   /// Counts an exception of the plugin.
   Failure onThrown(String what, Throwable thrown) {
-    return note(failures, "%s has thrown %s".formatted(what, thrown), thrown);
+    return note(failures, "%s threw %s".formatted(what, thrown), thrown);
   }
 
   private Failure note(AtomicLong counter, String problem, @Nullable Throwable cause) {
     LastError now =
-        LastError.now(Remote.oneLine("The plugin %s fails: %s".formatted(name, problem)));
+        LastError.now(Remote.oneLine("The plugin %s failed: %s".formatted(name, problem)));
     lastError = now;
     counter.incrementAndGet();
     if (warnings.tryStart()) {

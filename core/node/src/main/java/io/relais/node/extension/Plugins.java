@@ -66,7 +66,7 @@ public final class Plugins {
       ExtensionKind kind = ExtensionKind.of(one);
       if (kind == ExtensionKind.OTHER && !added.isBuiltIn()) {
         throw new IllegalArgumentException(
-            "%s of the plugin %s must implement the interface Settings of Sink, Source, Authenticator, Authorizer or Interceptor"
+            "%s of the plugin %s must implement the Settings interface of Sink, Source, Authenticator, Authorizer or Interceptor"
                 .formatted(one.settings().getName(), added.name()));
       }
       if (kind != ExtensionKind.OTHER
@@ -75,7 +75,7 @@ public final class Plugins {
                   .count()
               > 1) {
         throw new IllegalArgumentException(
-            "the plugin %s offers a %s named '%s', and there is one already"
+            "the plugin %s offers a %s named '%s', but that name is already in use"
                 .formatted(added.name(), kind.word(), one.name()));
       }
     }

@@ -29,7 +29,7 @@ public record FailureCalls(
         .get(
             "/api/v1/%ss/{name}/failures".formatted(kind),
             Role.OPERATOR,
-            "List the last messages that a %s has given up".formatted(kind))
+            "List the most recent messages that a %s gave up on".formatted(kind))
         .givesPageOf(UnreadMessage.class)
         .of(scope)
         .handler(call -> toApi(failures(call).last()));
@@ -42,7 +42,7 @@ public record FailureCalls(
         .post(
             "/api/v1/%ss/{name}/skip".formatted(kind),
             Role.OPERATOR,
-            "Drop the message that holds up a %s, if it fails once more".formatted(kind))
+            "Drop the message that is blocking a %s, if it fails again".formatted(kind))
         .query("count", Integer.class, "How many such messages to drop. Default: 1")
         .gives(Skipping.class)
         .of(scope)
@@ -61,7 +61,7 @@ public record FailureCalls(
     int count = call.number("count", 1, 1, SKIPS_MAX);
     if (!failures(call).skip(count)) {
       throw ApiException.conflict(
-          "No message holds up the %s '%s'".formatted(kind, call.path("name")));
+          "No message is blocking the %s '%s'".formatted(kind, call.path("name")));
     }
     var skipping = new Skipping(count);
     audit.note(call, null, skipping);

@@ -59,7 +59,7 @@ public final class Keyring {
     List<String> unconfigured = stored.stream().filter(key -> !configured.contains(key)).toList();
     if (!unconfigured.equals(stored)) {
       write(file, unconfigured);
-      LOG.info("A key is in the configuration now, and so no longer in {}", file);
+      LOG.info("An encryption key is now in the configuration, so it was removed from {}", file);
     }
     return new Keyring(configured, unconfigured, others -> write(file, others));
   }

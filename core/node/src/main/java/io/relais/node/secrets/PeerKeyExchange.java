@@ -55,7 +55,7 @@ public final class PeerKeyExchange implements KeyExchange {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("The node was stopped before it had the key for its secrets", e);
+      throw new IOException("The node was stopped before it received the encryption key for its secrets", e);
     }
     return exchange;
   }
@@ -81,7 +81,7 @@ public final class PeerKeyExchange implements KeyExchange {
             return true;
           });
     } catch (IOException e) {
-      LOG.debug("Cannot exchange the keys for secrets with {}: {}", other, e.toString());
+      LOG.debug("Cannot exchange encryption keys with {}: {}", other, e.toString());
       return false;
     }
   }

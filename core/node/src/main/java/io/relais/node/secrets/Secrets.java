@@ -176,7 +176,8 @@ public final class Secrets {
     }
     if (place != Place.STORE && keyring.configured() == null) {
       LOG.info(
-          "Secrets are now encrypted with the key in {} in the data directory. Backups do not have it, so keep a copy",
+          "Secrets are now encrypted with the key in {} in the data directory. Backups do not contain"
+              + " this key, so keep a copy",
           DataDirectory.SECRET_KEY);
     }
     return key;
@@ -186,11 +187,11 @@ public final class Secrets {
     try {
       keyring.add(added);
     } catch (IOException e) {
-      throw ApiException.unavailable("Cannot store the key for secrets: " + e.getMessage());
+      throw ApiException.unavailable("Cannot store the encryption key for secrets: " + e.getMessage());
     }
     if (exchange.run() == KeyExchange.Reach.MINORITY) {
       throw ApiException.unavailable(
-          "The key for secrets must reach more than half of the nodes; start them, and try again");
+          "The encryption key for secrets must reach more than half of the nodes; start them, and try again");
     }
   }
 

@@ -7,10 +7,10 @@ import io.relais.spi.Violations;
 /// The level of acknowledgements for some topics.
 public record AcknowledgeTopics(
     @Key(
-            "Topic filter, like `telemetry/#`. For a topic under `$delayed/`, the final topic is"
-                + " compared.")
+            "Topic filter, like `telemetry/#`. For a topic under `$delayed/`, the filter is matched"
+                + " against the final topic.")
         String filter,
-    @Key("Acknowledgement level. It replaces the level of the listener and `mqtt.acknowledge`.")
+    @Key("Acknowledgement level. Overrides the listener's level and `mqtt.acknowledge`.")
         Acknowledge level) {
   public AcknowledgeTopics {
     Violations violations = new Violations();
@@ -19,7 +19,7 @@ public record AcknowledgeTopics(
     violations.require(
         !filter.matches("(?s)\\$(share|exclusive|delayed)/.*"),
         "filter",
-        "is '%s'; leave out the first part, because Relais compares the filter with final topics"
+        "is '%s'; leave out the prefix, because Relais compares the filter with final topics"
             .formatted(filter));
     violations.throwIfAny();
   }

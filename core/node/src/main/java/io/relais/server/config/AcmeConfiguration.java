@@ -13,36 +13,38 @@ import org.jspecify.annotations.Nullable;
 
 /// The certificate that a node gets from an authority like Let's Encrypt (RFC 8555).
 public record AcmeConfiguration(
-    @Key("Names in the certificate, at most 25. One like `*.example.com` needs `dns-hook`.")
+    @Key("Domain names in the certificate, at most 25. A wildcard like `*.example.com` requires `dns-hook`.")
         List<String> domains,
-    @Key("Where the authority can reach you.") @Nullable String email,
+    @Key("Email address at which the certificate authority (CA) can contact you.") @Nullable String email,
     @Key(
-            value = "URL of the authority's ACME directory.",
+            value = "URL of the CA's ACME directory.",
             defaultValue = "https://acme-v02.api.letsencrypt.org/directory")
         String directory,
     @Key(
             value =
-                "File with the authorities to trust for `directory`, instead of those of the JDK.",
+                "File with the CA certificates to trust for `directory`, instead of the JDK's trust store.",
             mustExist = true)
         @Nullable Path ca,
     @Key(
             value =
-                "Where the node answers HTTP-01 challenges. Port 80 of each domain must lead here.",
+                "Address on which the node serves HTTP-01 challenges. Port 80 of each domain must be"
+                    + " routed to this address.",
             defaultValue = "0.0.0.0:80")
         HostPort bind,
     @Key(
             value =
-                "Program that sets DNS records. With it, the node uses DNS-01, and does not open `bind`.",
+                "Program that sets DNS records. If set, the node uses DNS-01 challenges and does not"
+                    + " listen on `bind`.",
             mustExist = true)
         @Nullable Path dnsHook,
     @Key(
-            value = "Time for a new DNS record to reach all name servers. Up to 1h.",
+            value = "How long to wait for a new DNS record to reach all name servers. Up to 1h.",
             defaultValue = "1m")
         Duration dnsWait,
-    @Key(value = "Key of the certificate: P-256, or RSA with 2048 bits.", defaultValue = "ec")
+    @Key(value = "Key type of the certificate: P-256 or 2048-bit RSA.", defaultValue = "ec")
         KeyType keyType,
-    @Key("Key ID, for an authority that needs external account binding.") @Nullable String eabKid,
-    @Key(value = "The key that belongs to `eab-kid`, in base64url.", secret = true)
+    @Key("Key ID, for a CA that requires external account binding.") @Nullable String eabKid,
+    @Key(value = "HMAC key for `eab-kid`, in base64url.", secret = true)
         @Nullable String eabHmacKey) {
   private static final int DOMAINS_MAX = 25;
   private static final int DOMAIN_CHARS_MAX = 253;
@@ -62,13 +64,13 @@ public record AcmeConfiguration(
             .distinct()
             .toList();
     Violations violations = new Violations();
-    violations.require(!domains.isEmpty(), "domains", "is empty; name one, like mqtt.example.com");
+    violations.require(!domains.isEmpty(), "domains", "is empty; add a domain, like mqtt.example.com");
     violations.entries("domains", domains.size(), DOMAINS_MAX);
     for (String domain : domains) {
       violations.require(
           domain.length() <= DOMAIN_CHARS_MAX && DOMAIN.matcher(domain).matches(),
           "domains",
-          "contains '%s'; write DNS names like mqtt.example.com, without scheme or port, and other letters than a to z in punycode"
+          "contains '%s'; write DNS names like mqtt.example.com, without scheme or port, and use punycode for letters other than a to z"
               .formatted(domain));
       violations.require(
           dnsHook != null || !domain.startsWith("*."),
@@ -97,7 +99,7 @@ public record AcmeConfiguration(
     violations.require(
         eabHmacKey == null || eabHmacKey.matches("[\\w-]+=*"),
         "eab-hmac-key",
-        "is not in base64url; copy it as the authority shows it");
+        "is not valid base64url; copy it exactly as the CA shows it");
     violations.throwIfAny();
   }
 

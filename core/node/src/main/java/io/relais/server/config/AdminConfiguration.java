@@ -13,22 +13,22 @@ public record AdminConfiguration(
         HostPort bind,
     @Key(
             value =
-                "First password of the account `admin`, at least 8 characters. Set it with the"
-                    + " environment variable RELAIS_ADMIN_PASSWORD. By default, on loopback you"
-                    + " sign in as `admin` with the password `public` and then choose your own; on"
-                    + " other addresses the node generates a password and writes it to"
-                    + " `admin-password` in the data directory.",
+                "Initial password of the `admin` account, at least 8 characters. Set it with the"
+                    + " environment variable RELAIS_ADMIN_PASSWORD. By default, on loopback you sign in as"
+                    + " `admin` with the password `public` and then choose your own; on other addresses the"
+                    + " node generates a password and writes it to `admin-password` in the data directory.",
             secret = true)
         @Nullable String password,
     @Key("Certificates. If you set them, the node serves HTTPS only.")
         @Nullable TlsConfiguration tls,
     @Key(
-            value = "Addresses or networks of reverse proxies, whose `X-Forwarded-Host` counts.",
+            value = "Addresses or networks of reverse proxies whose `X-Forwarded-Host` header is trusted.",
             setBy = SetBy.FILE)
         List<String> trustedProxies,
     @Key(
             value =
-                "Websites that may show the dashboard in a frame, through a trusted proxy: like `https://example.com`, or `self` for that of the proxy.",
+                "Origins that may embed the dashboard in a frame through a trusted proxy, like"
+                    + " `https://example.com`, or `self` for the proxy's own origin.",
             setBy = SetBy.FILE)
         List<String> frameAncestors,
     @Key(
@@ -37,10 +37,10 @@ public record AdminConfiguration(
             defaultValue = "true")
         @NewKey(3)
         boolean discovery,
-    @Key(value = "The discovery prefix of Home Assistant.", defaultValue = "homeassistant")
+    @Key(value = "Home Assistant discovery prefix.", defaultValue = "homeassistant")
         @NewKey(3)
         String discoveryPrefix,
-    @Key(value = "A discovered device is a ghost after this much silence.", defaultValue = "7d")
+    @Key(value = "How long a discovered device can be silent before it is considered inactive (a ghost).", defaultValue = "7d")
         @NewKey(3)
         Duration ghostAfter,
     @Key(
@@ -50,7 +50,8 @@ public record AdminConfiguration(
         @Nullable OidcConfiguration oidc,
     @Key(
             value =
-                "With `tls`, how long browsers must use HTTPS for this host name, on all of its ports (HSTS). `0s` makes them forget that. Up to 730d. Default: they are told nothing.",
+                "With `tls`, how long browsers must use HTTPS for this host name, on all of its ports"
+                    + " (HSTS). `0s` clears the policy in browsers. Up to 730d. Default: no HSTS header is sent.",
             setBy = SetBy.FILE)
         @Nullable Duration hsts) {
   private static final int PASSWORD_MIN = 8;
@@ -122,7 +123,7 @@ public record AdminConfiguration(
         frameAncestors.stream()
             .allMatch(one -> one.matches("self|https?://[A-Za-z0-9.-]+(:\\d+)?")),
         "frame-ancestors",
-        "must be self, or websites without a path like https://example.com");
+        "must be self, or origins without a path, like https://example.com");
     violations.require(
         frameAncestors.isEmpty() || !trustedProxies.isEmpty(),
         "frame-ancestors",

@@ -8,14 +8,15 @@ import java.time.Duration;
 public record AlarmsConfiguration(
     @Key(
             value =
-                "Percentage of the heap that is in use after a garbage collection. `0` turns off"
-                    + " the alarm, here and in the keys below.",
+                "Percentage of the heap that is in use after a garbage collection. For this and the"
+                    + " following settings, `0` turns off the alarm.",
             defaultValue = "85")
         int heapPercent,
     @Key(
             value =
-                "Free space on the disk of the data directory. The alarm also starts when the node"
-                    + " refuses messages because the disk is nearly full. On a volume below 4 GiB, the default is about a quarter of it.",
+                "Free space on the disk that holds the data directory. The alarm is also raised when the"
+                    + " node refuses messages because the disk is nearly full. On a volume smaller than 4 GiB,"
+                    + " the default is about a quarter of the volume size.",
             defaultValue = "1GiB")
         long diskFreeBytes,
     @Key(value = "Mean time to write and sync data, over 10 s. Up to 1m.", defaultValue = "500ms")
@@ -38,11 +39,11 @@ public record AlarmsConfiguration(
             defaultValue = "10")
         int droppedMessages,
     @Key(
-            value = "How long an event loop or the thread of the store is blocked. Up to 1m.",
+            value = "How long an event loop or the store thread can be blocked. Up to 1m.",
             defaultValue = "3s")
         Duration stall,
     @Key(
-            value = "Processor usage of the node in percent of all processors, over a minute.",
+            value = "CPU usage of the node as a percentage of all processors, over a minute.",
             defaultValue = "95")
         int cpuPercent) {
   private static final int RATE_MAX = 1_000_000_000;

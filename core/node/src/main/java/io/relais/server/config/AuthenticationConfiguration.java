@@ -25,26 +25,25 @@ public record AuthenticationConfiguration(
     // The API could otherwise choose where a secret of the file goes, or what is done with it.
     @Embedded(fileOnly = true) Map<String, Directory.Settings> directories,
     @Embedded(fileOnly = true) Map<String, Authenticator.Settings> authenticators,
-    @Key("Asks an HTTP service about clients that no other source knows.")
+    @Key("Uses an HTTP service to authenticate clients that no other source knows.")
         @Nullable HttpConfiguration http,
     @Key(
             value =
-                "Different wrong passwords that Relais checks for a user name from one address"
-                    + " within 10 minutes. After that, it refuses further logins. `0`: no limit. Up"
-                    + " to 1000.",
+                "Number of distinct wrong passwords allowed for a user name from one address within 10"
+                    + " minutes. After that, Relais refuses further logins. `0`: no limit. Up to 1000.",
             defaultValue = "10")
         int wrongPasswords,
     @Key(
             value =
-                "How Relais hashes new passwords of users. `sha512-pbkdf2` is far quicker, but"
-                    + " protects only passwords that nobody can guess.",
+                "Hash algorithm for new user passwords. `sha512-pbkdf2` is much faster, but is safe only"
+                    + " for passwords that cannot be guessed.",
             defaultValue = "argon2id")
         @NewKey(3)
         HashAlgorithm passwordHash,
     @Key(
             value =
-                "Replaces other hashes with `password-hash` when their user logs in. It leaves"
-                    + " password files, SCRAM verifiers and generated passwords as they are.",
+                "Rehashes a password with `password-hash` at login if its hash is of another kind."
+                    + " Password files, SCRAM verifiers and generated passwords are not changed.",
             defaultValue = "false")
         @NewKey(3)
         boolean rehash) {

@@ -12,16 +12,17 @@ import java.util.Optional;
 /// Who may connect as whom, and publish and subscribe what.
 public record AuthorizationConfiguration(
     @Key(
-            "Rules for clients. The first rule that matches the client, the action and the topic"
-                + " applies. Without any rules, everything is allowed. With rules, everything that"
-                + " no rule allows is denied. Rules about connecting and rules about topics are"
-                + " independent of each other. Clients on this machine may read `$SYS` and"
-                + " `$events`; others need a rule. At most 10000 rules.")
+            "Access rules for clients. The first rule that matches the client, the action and the topic"
+                + " applies. Without any rules, everything is allowed. With rules, everything that no rule"
+                + " allows is denied. Connect rules and topic rules are independent of each other. Clients on"
+                + " this machine may read `$SYS` and `$events`; other clients need a rule. At most 10000 rules.")
         @Applies(Effect.NOW)
         List<RuleConfiguration> rules,
     @Key(
             value =
-                "What happens if a client subscribes to a filter of which it may not read all topics. `refuse` refuses the subscription. `narrow` grants it, and delivers what the client may read.",
+                "What happens if a client subscribes to a filter that includes topics it may not read."
+                    + " `refuse` refuses the subscription. `narrow` grants it, and delivers only the messages"
+                    + " that the client may read.",
             defaultValue = "refuse")
         @Applies(Effect.CONNECT)
         @NewKey(3)
@@ -29,11 +30,12 @@ public record AuthorizationConfiguration(
     @Embedded(fileOnly = true) Map<String, Authorizer.Settings> authorizers,
     @Key(
             value =
-                "Web services and databases that are asked about topics, besides the rules. At most 8. See [permissions.md](permissions.md).",
+                "Web services and databases that Relais queries for topic permissions, in addition to"
+                    + " the rules. At most 8. See [permissions.md](permissions.md).",
             setBy = SetBy.FILE)
         List<PermissionSection> sources,
     @Key(
-            value = "What holds if none of the sources allows or denies something.",
+            value = "Decision that applies if no source allows or denies an action.",
             defaultValue = "deny",
             setBy = SetBy.FILE)
         RuleEffect noMatch) {

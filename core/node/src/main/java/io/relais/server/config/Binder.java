@@ -261,7 +261,7 @@ final class Binder {
             && needsFiles
             && described.mustExist()
             && (!Files.isReadable(file) || Files.isDirectory(file))) {
-          String why = Files.exists(file) ? "may not be read by this user" : "does not exist";
+          String why = Files.exists(file) ? "is not readable by this user" : "does not exist";
           problems.add(
               new Problem(
                   text.origin(),
@@ -405,12 +405,12 @@ final class Binder {
     String found =
         switch (value) {
           case Value.Nothing unused -> "has no value";
-          case Value.Text text -> "is the text '%s'".formatted(text.text());
+          case Value.Text text -> "is the string '%s'".formatted(text.text());
           case Value.Items unused -> "is a list";
           case Value.Table unused -> "is a section";
         };
     problems.add(
-        new Problem(value.origin(), "%s %s; expected is %s".formatted(key, found, expected)));
+        new Problem(value.origin(), "%s %s; expected %s".formatted(key, found, expected)));
     return null;
   }
 
@@ -484,7 +484,7 @@ final class Binder {
   private String unknown(Schema.Section section, String prefix, String name) {
 
     return Spelling.nearest(name, section.names())
-        .map(near -> prefix + name + " is not a key; did you mean " + prefix + near + "?")
+        .map(near -> prefix + name + " is not a known setting; did you mean " + prefix + near + "?")
         .or(
             () ->
                 root.entries().stream()
@@ -495,13 +495,13 @@ final class Binder {
                     .findFirst()
                     .map(
                         entry ->
-                            "%s%s is not a key; did you mean %s.%s?"
+                            "%s%s is not a known setting; did you mean %s.%s?"
                                 .formatted(prefix, name, entry.name(), name)))
         .orElseGet(
             () ->
                 section.entries().isEmpty()
                     ? prefix + name + " " + Schema.Missing.WHY
-                    : "%s%s is not a key; keys here are %s"
+                    : "%s%s is not a known setting; valid settings here are %s"
                         .formatted(prefix, name, String.join(", ", section.names())));
   }
 

@@ -17,42 +17,41 @@ import org.jspecify.annotations.Nullable;
 public record ClusterConfiguration(
     @Key(
             value =
-                "Address on which this node listens for the others; with members of version 1.0, the port 100 above it is used"
-                    + " as well. Left out: the address where the others reach it.",
+                "Address on which this node listens for other nodes. If any member runs version 1.0,"
+                    + " this port plus 100 is also used. Default: the address at which other nodes reach this node.",
             setBy = SetBy.FILE)
         @Nullable HostPort bind,
     @Key(
             value =
-                "All nodes, this one included, each with the address where the others reach it:"
-                    + " `{ n1: \"127.0.0.1:7883\", n2: \"127.0.0.1:7884\" }`. The name is that of"
-                    + " `node.id`. Three nodes go on when one of them is gone; two do not."
-                    + " A node uses this list only to create or find its cluster. Later, change the"
-                    + " members with `relais ctl cluster`.",
+                "All nodes, including this one, each with the address at which other nodes reach it: `{"
+                    + " n1: \"127.0.0.1:7883\", n2: \"127.0.0.1:7884\" }`. Each name is a `node.id`. A"
+                    + " three-node cluster survives the failure of one node; a two-node cluster does not. A"
+                    + " node uses this list only to create or find its cluster. Later, change the members with"
+                    + " `relais ctl cluster`.",
             setBy = SetBy.FILE)
         List<Member> members,
     @Key(
-            value = "Finds the nodes by a DNS name, instead of `members`. Needs `tls`.",
+            value = "Discovers the nodes through DNS, instead of `members`. Requires `tls`.",
             setBy = SetBy.FILE)
         @Nullable DiscoveryConfiguration discovery,
     @Key(
             value =
-                "Address where clients reach this node. A node that drains sends its MQTT 5"
-                    + " clients there. Left out: the address of the first listener that other"
-                    + " machines can reach, or else of the first one.",
+                "Address at which clients reach this node. A draining node redirects its MQTT 5 clients"
+                    + " to this address. Default: the address of the first listener that other machines can"
+                    + " reach, or of the first listener if none is reachable.",
             setBy = SetBy.FILE)
         @Nullable HostPort clientAddress,
     @Key(
             value =
-                "Encrypts what the nodes tell each other. Only if all nodes run on one machine, you"
-                    + " can leave it out. Then every program on this machine can read and change"
-                    + " everything in the cluster. `relais certs --cluster n1,n2,n3` creates the"
-                    + " files.",
+                "Encrypts traffic between nodes. Required unless all nodes run on one machine. Without"
+                    + " TLS, any program on that machine can read and change everything in the cluster."
+                    + " `relais certs --cluster n1,n2,n3` creates the files.",
             setBy = SetBy.FILE)
         @Nullable ClusterTlsConfiguration tls,
     @Key(
             value =
-                "Lets Kafka, RabbitMQ or Redis keep the log of the cluster. Left out: the nodes"
-                    + " keep it themselves. See [external-log.md](external-log.md).",
+                "Stores the cluster log in Kafka, RabbitMQ or Redis. By default, the nodes store the log"
+                    + " themselves. See [external-log.md](external-log.md).",
             setBy = SetBy.FILE)
         @Nullable ClusterLogConfiguration log) {
   public ClusterConfiguration {
@@ -61,7 +60,7 @@ public record ClusterConfiguration(
     violations.require(
         discovery != null || !members.isEmpty(),
         "members",
-        "is empty; name all nodes, this one included, or set `discovery`");
+        "is empty; list all nodes, including this one, or set `discovery`");
     violations.require(
         discovery == null || members.isEmpty(),
         "members",
@@ -77,7 +76,7 @@ public record ClusterConfiguration(
       violations.require(
           names.add(member.name()),
           "members",
-          "names '%s' twice; give each node a name of its own".formatted(member.name()));
+          "lists '%s' twice; give each node a unique name".formatted(member.name()));
       violations.require(
           tls != null || member.at().isLoopback(),
           "members",

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The server that keeps the log of a cluster.
 public record ClusterLogConfiguration(
-    @Key(value = "Kind of server.", setBy = SetBy.FILE) String type,
+    @Key(value = "Server type.", setBy = SetBy.FILE) String type,
     @Embedded(fileOnly = true) LogServer.Settings settings) {
   private record Keys(
       String url,

@@ -20,8 +20,8 @@ public record ClusterTlsConfiguration(
         Path key,
     @Key(
             value =
-                "PEM file with the authority of the cluster. Use an authority for this cluster alone:"
-                    + " whoever has a certificate of it can read and change everything.",
+                "PEM file with the cluster's CA certificate. Use a dedicated CA for this cluster,"
+                    + " because anyone with a certificate from that CA can read and change everything.",
             mustExist = true,
             setBy = SetBy.FILE)
         Path ca) {}

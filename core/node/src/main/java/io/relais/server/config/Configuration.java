@@ -27,7 +27,7 @@ public record Configuration(
     @Key("This node.") NodeConfiguration node,
     @Key("Other nodes that form a cluster with this one. Default: a single node.")
         @Nullable ClusterConfiguration cluster,
-    @Key(value = "Directory for all data of the node.", defaultValue = "./data", setBy = SetBy.FILE)
+    @Key(value = "Directory for all of the node's data.", defaultValue = "./data", setBy = SetBy.FILE)
         Path data,
     @Key(
             value =
@@ -44,16 +44,15 @@ public record Configuration(
     @Key("Dashboard and REST API.") AdminConfiguration admin,
     @Key("Limits.") LimitsConfiguration limits,
     @Key(
-            "Who may connect. Until you add a user or set a key here, Relais ignores user names and"
-                + " passwords. After that, it refuses wrong ones, even where anonymous clients are"
-                + " allowed.")
+            "Who may connect. Until you add a user or configure a setting in this section, Relais"
+                + " ignores user names and passwords. After that, it refuses wrong credentials, even where"
+                + " anonymous clients are allowed.")
         @Applies(Effect.CONNECT)
         AuthenticationConfiguration authentication,
     @Key("Who may publish and subscribe to what.") AuthorizationConfiguration authorization,
     @Key(
-            "Rules that change the topics and filters of clients before anything else happens. The"
-                + " first matching rule applies. At most 100. See"
-                + " [rewriting.md](rewriting.md).")
+            "Rules that rewrite clients' topics and filters before any other processing. The first"
+                + " matching rule applies. At most 100. See [rewriting.md](rewriting.md).")
         @Applies(Effect.NOW)
         List<RewriteConfiguration> rewrite,
     @Key("Connections to other MQTT brokers. At most 16. See [bridges.md](bridges.md).")
@@ -63,7 +62,7 @@ public record Configuration(
         Map<String, Connector.Settings> bridges,
     @Key("Services that receive events over HTTP. At most 16.") @Applies(Effect.NOW) @StoresSecrets
         List<WebhookConfiguration> webhooks,
-    @Key("Stores the values in messages, and sends them to other databases.")
+    @Key("Stores values from messages, and sends them to other databases.")
         @Applies(Effect.NOW)
         @StoresSecrets
         TelemetryConfiguration telemetry,
@@ -73,28 +72,32 @@ public record Configuration(
         @NewKey(2)
         Map<String, QueueConfiguration> queues,
     @Key(
-            "Messages that clients can read again with `$replay/<from>/<filter>`. At most 100 streams. See [queues.md](queues.md#replay).")
+            "Streams record messages that clients can replay with `$replay/<from>/<filter>`. At most 100"
+                + " streams. See [queues.md](queues.md#replay).")
         @Applies(Effect.NOW)
         @NewKey(2)
         Map<String, StreamConfiguration> streams,
     @Key("MQTT options.") MqttConfiguration mqtt,
     @Key("Metrics, and where to send them.") MetricsConfiguration metrics,
     @Key("Thresholds for alarms.") AlarmsConfiguration alarms,
-    @Key("What the node remembers about recent events, for troubleshooting.")
+    @Key("Recent events that the node records for troubleshooting.")
         TracesConfiguration traces,
     @Key("Threads.") ThreadsConfiguration threads,
     @Key("Log output, which goes to standard error.") @Applies(Effect.NOW) LogConfiguration log,
     @Key(
             value =
-                "Folder with plugins: a jar for each, or a folder of jars. See [plugins.md](plugins.md).",
+                "Plugin directory. Each plugin is a jar or a subdirectory of jars. See"
+                    + " [plugins.md](plugins.md).",
             setBy = SetBy.FILE)
         @Nullable Path plugins,
     @Key(
-            "A section for each interceptor of a plugin that should run. They run in the order of their names. See [plugins.md](plugins.md).")
+            "Plugin interceptors to run, with one section for each. They run in order of name. See"
+                + " [plugins.md](plugins.md).")
         InterceptorsConfiguration interceptors,
     @Key(
             value =
-                "Gets and renews a certificate. With this section, you accept the terms of the authority. See [acme.md](acme.md).",
+                "Obtains and renews a certificate. By configuring this section, you accept the"
+                    + " certificate authority's terms of service. See [acme.md](acme.md).",
             setBy = SetBy.FILE)
         @Nullable AcmeConfiguration acme,
     @Key(
@@ -102,7 +105,8 @@ public record Configuration(
         SecretsConfiguration secrets,
     @Key(
             value =
-                "Proxy for outgoing HTTP, as to channels, sinks, webhooks and authorities. It holds for all nodes in one JVM.",
+                "Proxy for outgoing HTTP requests, for example to channels, sinks, webhooks and"
+                    + " certificate authorities. Applies to all nodes in the same JVM.",
             setBy = SetBy.FILE)
         @Nullable ProxyConfiguration proxy,
     @Key(
@@ -111,7 +115,7 @@ public record Configuration(
         @NewKey(4)
         Map<String, TenantConfiguration> tenants,
     @Key(
-            value = "Reads the configuration file again a few seconds after it has changed.",
+            value = "Reloads the configuration file a few seconds after it changes.",
             defaultValue = "false",
             setBy = SetBy.FILE)
         boolean reloadOnChange,
@@ -455,7 +459,7 @@ public record Configuration(
     return acme == null || isUsed
         ? Optional.empty()
         : Optional.of(
-            "Nothing uses the certificate of acme; give a listener or admin `tls: { acme: true }`");
+            "Nothing uses the ACME certificate; set `tls: { acme: true }` on a listener or on admin");
   }
 
   /// Listeners on different interfaces can have the same address.
@@ -480,7 +484,7 @@ public record Configuration(
                   && other.userSources().equals(one.userSources())
                   && Objects.equals(other.passwordFile(), one.passwordFile()),
           "listeners." + i + ".name",
-          "is '%s', like that of another listener; give each its own".formatted(one.name()));
+          "is '%s', which another listener already uses; give each listener a unique name".formatted(one.name()));
     }
     for (int i = 0; i < authorization.rules().size(); i++) {
       String name = authorization.rules().get(i).listener();
@@ -526,12 +530,12 @@ public record Configuration(
         cluster.discovery() != null
             || cluster.members().stream().anyMatch(member -> member.name().equals(node.id())),
         "cluster.members",
-        "does not name this node, which is '%s' (node.id)".formatted(node.id()),
+        "does not include this node, which is '%s' (node.id)".formatted(node.id()),
         "node.id");
     violations.require(
         store == StoreKind.DISK,
         "store",
-        "is memory, and a node of a cluster must keep on disk what it has agreed to");
+        "is memory, but a cluster node must keep its state on disk");
   }
 
   /// The nodes of a cluster agree on each message as a whole.
@@ -542,8 +546,8 @@ public record Configuration(
       Violations violations) {
     String why =
         cluster.log() == null
-            ? "is %s; the nodes of a cluster take messages of up to %s"
-            : "is %s; with cluster.log, the nodes take messages of up to %s";
+            ? "is %s; the nodes of a cluster accept messages of up to %s"
+            : "is %s; with cluster.log, the nodes accept messages of up to %s";
     int bytesMax = cluster.log() == null ? CLUSTER_PAYLOAD_BYTES_MAX : EXTERNAL_PAYLOAD_BYTES_MAX;
     String most = Units.size(bytesMax);
     violations.require(
@@ -569,7 +573,7 @@ public record Configuration(
       violations.require(
           store == StoreKind.DISK,
           "acme",
-          "needs store: disk, because authorities refuse to issue a certificate at each start",
+          "needs store: disk, because certificate authorities refuse to issue a new certificate at every start",
           "store");
       return;
     }

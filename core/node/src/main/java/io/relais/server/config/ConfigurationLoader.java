@@ -241,7 +241,7 @@ public final class ConfigurationLoader {
         problems.add(
             new Problem(
                 origin,
-                "is a directory; name the file in it, like " + file.resolve("relais.yaml")));
+                "is a directory; specify a file, like " + file.resolve("relais.yaml")));
       } else if (Files.size(file) > FILE_BYTES_MAX) {
         problems.add(
             new Problem(
@@ -255,7 +255,7 @@ public final class ConfigurationLoader {
     } catch (SavedText.Undecodable notText) {
       problems.add(new Problem(origin, String.valueOf(notText.getMessage())));
     } catch (AccessDeniedException denied) {
-      problems.add(new Problem(origin, "is not readable for this user"));
+      problems.add(new Problem(origin, "is not readable by this user"));
     } catch (IOException unreadable) {
       problems.add(new Problem(origin, "cannot be read: " + unreadable));
     }

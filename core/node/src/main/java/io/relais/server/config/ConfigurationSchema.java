@@ -182,7 +182,7 @@ public final class ConfigurationSchema {
     boolean isPath = key(key).filter(known -> known.type().endsWith("path")).isPresent();
     return isPath
             || OF_ONE_NODE.stream().anyMatch(one -> key.equals(one) || key.startsWith(one + "."))
-        ? "concerns one node, so the API cannot change it in a cluster; set it in the node's"
+        ? "is specific to one node, so the API cannot change it in a cluster; set it in the node's"
             + " configuration file"
         : null;
   }
@@ -352,14 +352,14 @@ public final class ConfigurationSchema {
       return Schema.Named.INVALID_NAME;
     }
     if (all.stream().anyMatch(one -> one.startsWith(key + "."))) {
-      return "is a section; set its keys, like "
+      return "is a section; specify one of its settings, like "
           + all.stream().filter(one -> one.startsWith(key + ".")).findFirst().orElse(key);
     }
-    return "is not a key; "
+    return "is not a known setting; "
         + Spelling.nearest(key, all)
             .or(() -> all.stream().filter(one -> one.endsWith("." + key)).findFirst())
             .map(near -> "did you mean " + near + "?")
-            .orElseGet(() -> "keys begin with " + String.join(", ", root.names()));
+            .orElseGet(() -> "settings begin with " + String.join(", ", root.names()));
   }
 
   private static void collect(Schema.Section section, String prefix, List<String> keys) {

@@ -10,15 +10,15 @@ import java.util.stream.IntStream;
 public record DiscoveryConfiguration(
     @Key(
             value =
-                "A DNS name with the addresses of all nodes, and the port that they use for each other:"
+                "DNS name that resolves to the addresses of all nodes, followed by the cluster port:"
                     + " `relais.default.svc.cluster.local:7883`. Each node is reached at its `node.id`"
                     + " followed by this name.",
             setBy = SetBy.FILE)
         HostPort dns,
     @Key(
             value =
-                "How many nodes create the cluster: those whose `node.id` ends in `-0`, `-1` and so"
-                    + " on. Add further nodes with `relais ctl cluster add`. 1 to 15.",
+                "Number of nodes that form the initial cluster. These are the nodes whose `node.id` ends"
+                    + " in `-0`, `-1` and so on. Add more nodes with `relais ctl cluster add`. 1 to 15.",
             defaultValue = "3",
             setBy = SetBy.FILE)
         int nodes) {

@@ -9,8 +9,8 @@ import java.time.Duration;
 public record FlappingConfiguration(
     @Key(
             value =
-                "How often a client ID may connect within the window. Relais bans a client ID that"
-                    + " connects more often. `0` turns this off. Up to 100.",
+                "How many times a client ID may connect within the window before Relais bans it. `0`"
+                    + " turns this off. Up to 100.",
             defaultValue = "0",
             setBy = SetBy.SCOPE)
         int attempts,

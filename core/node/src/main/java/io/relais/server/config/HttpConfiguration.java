@@ -12,27 +12,26 @@ import org.jspecify.annotations.Nullable;
 /// A service that knows clients.
 public record HttpConfiguration(
     @Key(
-            "URL of the service: `https`, or `http` on this machine. Relais sends a POST request"
-                + " for each login. [authentication.md](authentication.md#http-service) describes request and answer.")
+            "URL of the service: `https`, or `http` on this machine. Relais sends a POST request for"
+                + " each login. [authentication.md](authentication.md#http-service) describes the request and"
+                + " response.")
         String url,
     @Key(
             value =
-                "How long Relais waits for an answer. After this time it refuses the client. 10 ms"
-                    + " to 1 minute.",
+                "How long Relais waits for a response before it refuses the client. 10 ms to 1 minute.",
             defaultValue = "5s")
         Duration timeout,
     @Key(
             value =
-                "Allows `http` to another machine, although anybody on the way can read the"
-                    + " passwords.",
+                "Allows `http` to another machine. Anyone on the network path can then read the passwords.",
             defaultValue = "false")
         boolean insecure,
     @Key(
-            value = "PEM file with the authorities to trust, instead of those of the JDK.",
+            value = "PEM file with the CA certificates to trust, instead of the JDK's trust store.",
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path ca,
-    @Key(value = "Headers of each request. They can contain secrets.", setBy = SetBy.FILE)
+    @Key(value = "Headers to send with each request. They can contain secrets.", setBy = SetBy.FILE)
         List<WebhookHeaderConfiguration> headers) {
 
   public HttpConfiguration(String url, Duration timeout, boolean insecure) {

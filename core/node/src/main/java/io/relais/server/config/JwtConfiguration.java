@@ -19,9 +19,8 @@ public record JwtConfiguration(
         TokenFrom from,
     @Key(
             value =
-                "File with the secret for HS256, HS384 or HS512, at least 32 bytes without the line"
-                    + " break at the end. Set exactly one of `hmac-secret-file`, `public-key` and"
-                    + " `jwks`.",
+                "File with the secret for HS256, HS384 or HS512: at least 32 bytes, not counting a"
+                    + " trailing newline. Set exactly one of `hmac-secret-file`, `public-key` and `jwks`.",
             mustExist = true)
         @Nullable Path hmacSecretFile,
     @Key(
@@ -37,12 +36,12 @@ public record JwtConfiguration(
     @Key(
             value =
                 "How often Relais fetches the key set. It also fetches the set when a token uses an"
-                    + " unknown key, at most once in 10 s. 10 seconds to 1 day.",
+                    + " unknown key, at most once every 10 s. 10 seconds to 1 day.",
             defaultValue = "5m")
         Duration jwksRefresh,
     @Key(
             value =
-                "Allows `http` to another machine for `jwks`, although anybody on the way can"
+                "Allows `http` to another machine for `jwks`. Anyone on the network path can then"
                     + " replace the keys.",
             defaultValue = "false")
         boolean insecure,
@@ -63,15 +62,15 @@ public record JwtConfiguration(
             defaultValue = "groups")
         String groupsClaim,
     @Key(
-            "Claim with the client IDs that the token is valid for: one or a list. `%u` and `*`"
-                + " work as in a rule about connecting. Relais then refuses tokens without this"
-                + " claim. Default: a token is valid for any client ID that the rules allow.")
+            "Claim with the client IDs that the token is valid for, as a single ID or a list. `%u` and"
+                + " `*` work as in a connect rule. If set, Relais refuses tokens without this claim. Default:"
+                + " a token is valid for any client ID that the rules allow.")
         @Nullable String clientIdClaim,
     @Key(value = "Refuses tokens without an expiry time (`exp`).", defaultValue = "true")
         boolean requireExpiry,
     @Key(
             value =
-                "PEM file with the authorities to trust for `jwks`, instead of those of the JDK.",
+                "PEM file with the CA certificates to trust for `jwks`, instead of the JDK's trust store.",
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path ca) {
@@ -116,8 +115,8 @@ public record JwtConfiguration(
         given == 1,
         "public-key",
         given == 0
-            ? "is missing; set this, hmac-secret-file or jwks"
-            : "is set together with another key; set only one of this, hmac-secret-file and jwks",
+            ? "is missing; set public-key, hmac-secret-file or jwks"
+            : "is set together with another key source; set only one of public-key, hmac-secret-file and jwks",
         KEYS);
     if (jwks != null) {
       String problem = problem(jwks, insecure);

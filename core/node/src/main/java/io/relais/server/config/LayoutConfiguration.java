@@ -18,23 +18,24 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys of a data rule that say where things are in a payload.
 public record LayoutConfiguration(
-    @Key(value = "How payloads are written. See [payloads.md](payloads.md).", defaultValue = "auto")
+    @Key(value = "Payload format. See [payloads.md](payloads.md).", defaultValue = "auto")
         Format format,
-    @Key("The text of a `.proto` file, for Protobuf.") @Nullable String proto,
-    @Key("The message in `proto`. Default: the one that no other contains.")
+    @Key("Contents of a `.proto` file, for Protobuf payloads.") @Nullable String proto,
+    @Key("Message type in `proto`. Default: the message type that no other message contains.")
         @Nullable String protoMessage,
-    @Key("The path of an array whose elements are read one by one.") @Nullable String readings,
-    @Key("The field whose text names the values of a reading.") @Nullable String nameField,
-    @Key("The only field of a reading that has values.") @Nullable String valueField,
-    @Key("Fields of the payload that become tags, because they tell devices apart.")
+    @Key("Path to an array whose elements are processed as separate readings.") @Nullable String readings,
+    @Key("Field that contains the name for a reading's values.") @Nullable String nameField,
+    @Key("Field that contains a reading's values. Other fields are not read as values.") @Nullable String valueField,
+    @Key("Payload fields to store as tags, to distinguish devices.")
         List<String> tags,
-    @Key("Fields or whole parts of the payload to leave out.") List<String> ignore,
-    @Key("The zone of times without an offset, like `Europe/Paris`. Default: UTC.")
+    @Key("Fields or whole parts of the payload to ignore.") List<String> ignore,
+    @Key("Time zone for timestamps without an offset, like `Europe/Paris`. Default: UTC.")
         @Nullable String timeZone,
-    @Key("How times are written, like `dd/MM/yyyy HH:mm:ss`. Default: the usual spellings.")
+    @Key("Timestamp format, like `dd/MM/yyyy HH:mm:ss`. Default: common formats are detected.")
         @Nullable String timeFormat,
     @Key(
-            "In place of `readings`, a path through arrays and objects, like `{device}.*`. See [payloads.md](payloads.md#batches).")
+            "Path through arrays and objects, like `{device}.*`. Use it instead of `readings`. See"
+                + " [payloads.md](payloads.md#batches).")
         @NewKey(5)
         @Nullable String readingPath) {
   static final LayoutConfiguration DEFAULT =
@@ -48,7 +49,7 @@ public record LayoutConfiguration(
     violations.require(
         proto != null || (format != Format.PROTOBUF && protoMessage == null),
         "proto",
-        "is missing; Protobuf needs the text of a .proto file");
+        "is missing; Protobuf needs the contents of a .proto file");
     violations.require(
         proto == null || format == Format.PROTOBUF || format == Format.AUTO,
         "format",

@@ -12,21 +12,20 @@ import org.jspecify.annotations.Nullable;
 public record LimitsConfiguration(
     @Key(
             value =
-                "Largest payload of a message, up to 268435455. Packets can have 192 KiB more for"
-                    + " everything else.",
+                "Maximum payload size, up to 268435455 bytes. The rest of a packet can use another 192 KiB.",
             defaultValue = "1MiB",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int payloadBytes,
     @Key(
-            value = "Largest number of messages in the queue of a session, or in a named queue.",
+            value = "Maximum number of messages in a session queue or a named queue.",
             defaultValue = "100000",
             setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         int queueMessages,
     @Key(
             value =
-                "Largest total size of the messages in the queue of a session, or in a named queue.",
+                "Maximum total size of the messages in a session queue or a named queue.",
             defaultValue = "256MiB",
             setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
@@ -42,7 +41,8 @@ public record LimitsConfiguration(
         QueueFull queueFull,
     @Key(
             value =
-                "A subscription to `$queue/...` creates a queue only if there are fewer than this. With `0`, only the configuration creates queues. Up to 10000.",
+                "A subscription to `$queue/...` creates a queue only if the number of queues is below"
+                    + " this limit. With `0`, queues can be created only in the configuration. Up to 10000.",
             defaultValue = "100",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
@@ -50,113 +50,115 @@ public record LimitsConfiguration(
         int queues,
     @Key(
             value =
-                "Total size of all `streams`. Beyond this, the largest ones lose their oldest messages. At least 1KiB. With `store: memory`, at most 64MiB are used.",
+                "Maximum total size of all `streams`. Above this limit, the largest streams drop their"
+                    + " oldest messages. At least 1KiB. With `store: memory`, at most 64MiB are used.",
             defaultValue = "10GiB",
             setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         @NewKey(2)
         long streamBytes,
-    @Key(value = "Subscriptions of one session.", defaultValue = "50000", setBy = SetBy.SCOPE)
+    @Key(value = "Maximum number of subscriptions per session.", defaultValue = "50000", setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int subscriptions,
     @Key(
             value =
-                "Persistent sessions of connected and offline clients. At the limit, Relais refuses"
-                    + " clients that need a new one (0x97; 3.x: code 3). Sessions and subscriptions"
-                    + " also have to fit into two fifths of the heap.",
+                "Maximum number of persistent sessions, connected or offline. At the limit, Relais"
+                    + " refuses clients that need a new persistent session (0x97; 3.x: code 3). Sessions and"
+                    + " subscriptions must also fit into two fifths of the heap.",
             defaultValue = "1000000",
             setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         int sessions,
     @Key(
-            value = "Longest client ID in bytes, 23 to 65535.",
+            value = "Maximum client ID length in bytes, 23 to 65535.",
             defaultValue = "65535",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int clientIdBytes,
     @Key(
-            value = "Levels in a topic or topic filter. `a/b/c` has three. 8 to 1024.",
+            value = "Maximum number of levels in a topic or topic filter. `a/b/c` has three. 8 to 1024.",
             defaultValue = "200",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int topicLevels,
     @Key(
-            value = "Topic aliases that a client can use, 0 to 65535.",
+            value = "Maximum number of topic aliases that a client can use, 0 to 65535.",
             defaultValue = "64",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int topicAlias,
     @Key(
             value =
-                "Unacknowledged QoS 1 and 2 messages that a client can send (Receive Maximum). 1 to"
-                    + " 65535.",
+                "Maximum number of unacknowledged QoS 1 and 2 messages that a client can send (Receive"
+                    + " Maximum). 1 to 65535.",
             defaultValue = "1024",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int receiveMaximum,
     @Key(
             value =
-                "Unacknowledged QoS 1 and 2 messages that Relais sends to a client. An MQTT 5"
-                    + " client can ask for fewer. Setting it turns `inflight-pacing` off. 1 to 65535.",
+                "Maximum number of unacknowledged QoS 1 and 2 messages that Relais sends to a client. An"
+                    + " MQTT 5 client can request fewer. Setting this limit turns `inflight-pacing` off. 1 to 65535.",
             defaultValue = "1024",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int maxInflight,
     @Key(
             value =
-                "Longest session expiry. Relais shortens longer values. `never` (no limit), or up"
-                    + " to 4294967294 seconds.",
+                "Maximum session expiry interval. Relais reduces longer intervals to this value. `never`"
+                    + " (no limit), or up to 4294967294 seconds.",
             defaultValue = "never",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         Duration sessionExpiry,
     @Key(
             value =
-                "Longest keep alive. MQTT 5 clients that ask for more, or for none, get this value."
-                    + " `0`: no limit. Up to 65535 seconds.",
+                "Maximum keep alive interval. MQTT 5 clients that request a longer interval, or none,"
+                    + " get this value. `0`: no limit. Up to 65535 seconds.",
             defaultValue = "0s",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         Duration keepAlive,
-    @Key(value = "Delayed messages (`$delayed/...`).", defaultValue = "100000", setBy = SetBy.SCOPE)
+    @Key(value = "Maximum number of delayed messages (`$delayed/...`).", defaultValue = "100000", setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         int delayedMessages,
-    @Key(value = "Retained messages.", defaultValue = "1000000", setBy = SetBy.SCOPE)
+    @Key(value = "Maximum number of retained messages.", defaultValue = "1000000", setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         int retainedMessages,
     @Key(
             value =
-                "Total size of stored messages and wills. A message counts once, however many"
-                    + " sessions wait for it. With `store: memory`, at most half of the heap.",
+                "Maximum total size of stored messages and wills. A message counts once, even if it is"
+                    + " queued for several sessions. With `store: memory`, at most half of the heap.",
             defaultValue = "64GiB",
             setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         long storeBytes,
     @Key(
             value =
-                "Disk space that stays free, in addition to what the store needs to merge its"
-                    + " files. If less is free, Relais refuses messages that it has to store (0x97,"
-                    + " and 3.x clients are disconnected). It accepts them again when a quarter"
-                    + " more than this is free. On a volume below 4 GiB, the default is about an eighth of it.",
+                "Disk space to keep free, in addition to what the store needs for compaction. If less is"
+                    + " free, Relais refuses messages that it has to store (0x97, and 3.x clients are"
+                    + " disconnected). It accepts them again when 1.25 times this amount is free. On a volume"
+                    + " smaller than 4 GiB, the default is about an eighth of the volume size.",
             defaultValue = "512MiB",
             setBy = SetBy.SCOPE)
         long diskReserveBytes,
     @Key(
             value =
-                "Cache for data that was read from the store, outside the heap. The store also uses"
-                    + " two write buffers of 2 to 64 MiB each, depending on the size of the disk.",
+                "Size of the store's off-heap read cache. The store also uses two write buffers of 2 to"
+                    + " 64 MiB each, depending on the size of the disk.",
             defaultValue = "64MiB",
             setBy = SetBy.FILE)
         long storeCacheBytes,
     @Key(
-            value = "Connections of all listeners together.",
+            value = "Maximum number of connections across all listeners.",
             defaultValue = "1000000",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int connections,
     @Key(
             value =
-                "How long an authenticator, authorizer or interceptor of a plugin can take, 100 ms to 1 minute. After that, the answer is no.",
+                "Timeout for a plugin's authenticator, authorizer or interceptor, 100 ms to 1 minute. A"
+                    + " timeout counts as a refusal.",
             defaultValue = "5s",
             setBy = SetBy.FILE)
         Duration pluginTimeout,
@@ -168,19 +170,23 @@ public record LimitsConfiguration(
             value =
                 "Sends fewer messages than `max-inflight` to a client that [reads slowly](protocol.md#messages-in-flight) and has no Receive Maximum.",
             setBy = SetBy.SCOPE)
-        @Derived("false where max-inflight is set, else true")
+        @Derived("false if max-inflight is set, otherwise true")
         @Applies(Effect.CONNECT)
         @NewKey(5)
         boolean inflightPacing,
     @Key(
             value =
-                "Topic aliases that Relais uses in messages to a client that accepts them, 0 to 65535. `0` turns them off. Default: `topic-alias`.",
+                "Maximum number of topic aliases that Relais uses in messages to a client that accepts"
+                    + " them, 0 to 65535. `0` turns them off. Default: `topic-alias`.",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         @NewKey(5)
         @Nullable Integer topicAliasOutbound,
     @Key(
-            "With `queue-full: drop-oldest`, a [tenant](tenants.md#limits) at its `stored-bytes` loses the oldest messages of its largest offline session, so that its new messages are accepted. Default: `true`, but `false` in installations created by 1.1.0 or earlier.")
+            "With `queue-full: drop-oldest`, when a [tenant](tenants.md#limits) reaches its"
+                + " `stored-bytes` limit, Relais drops the oldest messages of the tenant's largest offline"
+                + " session to make room for new messages. Default: `true`, but `false` in installations"
+                + " created by 1.1.0 or earlier.")
         @Applies(Effect.NOW)
         @NewKey(5)
         @Nullable Boolean tenantEviction)
@@ -222,7 +228,7 @@ public record LimitsConfiguration(
     violations.require(
         queueBytes >= payloadBytes,
         "queue-bytes",
-        "is %s, which is less than one payload of limits.payload-bytes (%s)"
+        "is %s, which is less than limits.payload-bytes (%s)"
             .formatted(Units.size(queueBytes), Units.size(payloadBytes)),
         "payload-bytes");
     violations.range(

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// One address where clients connect.
 public record ListenerConfiguration(
     @Key(
-            "Address as `HOST:PORT`. Write `[::1]:1883` for IPv6, and port 0 for any free port. `127.0.0.1` also answers on `::1`, and `0.0.0.0` on all addresses of IPv6. For"
-                + " the transport `unix`, the path of the socket file.")
+            "Address as `HOST:PORT`. Use `[::1]:1883` for IPv6, and port 0 for any free port."
+                + " `127.0.0.1` also listens on `::1`, and `0.0.0.0` on all IPv6 addresses. For the `unix`"
+                + " transport, the path of the socket file.")
         String bind,
     @Key(value = "Transport protocol.", defaultValue = "tcp") Transport transport,
     @Key(value = "Accepts clients without a user name.")
         @Derived(
-            "true on loopback addresses and unix sockets without the PROXY protocol, else"
-                + " false")
+            "true on loopback addresses and unix sockets without the PROXY protocol, otherwise false")
         boolean allowAnonymous,
     @Key(
             value =
@@ -30,23 +30,25 @@ public record ListenerConfiguration(
     @Key(value = "URL path, for WebSocket transports.") @Derived("/mqtt for WebSocket transports")
         String path,
     @Key(
-            value = "Simultaneous connections. Relais closes further ones at once.",
+            value = "Maximum number of simultaneous connections. Relais closes excess connections immediately.",
             defaultValue = "1000000")
         @Applies(Effect.CONNECT)
         int maxConnections,
     @Key(
             value =
-                "New connections per second. Relais closes further ones at once. `0`: no limit.",
+                "Maximum number of new connections per second. Relais closes excess connections"
+                    + " immediately. `0`: no limit.",
             defaultValue = "0")
         @Applies(Effect.CONNECT)
         int connectionRate,
     @Key(
-            value = "Largest payload on this listener. `0`: same as `limits.payload-bytes`.",
+            value = "Maximum payload size on this listener. `0`: same as `limits.payload-bytes`.",
             defaultValue = "0")
         @Applies(Effect.CONNECT)
         int payloadBytes,
     @Key(
-            "Time for the PROXY header, WebSocket and CONNECT together. With TLS, it ends at the ClientHello.")
+            "Total time allowed for the PROXY header, the WebSocket handshake and CONNECT. With TLS,"
+                + " this timeout applies only until the ClientHello.")
         @Derived("10s, and 15s with TLS")
         @Applies(Effect.CONNECT)
         Duration connectTimeout,
@@ -64,45 +66,47 @@ public record ListenerConfiguration(
         List<String> trustedProxies,
     @Key(
             value =
-                "Websites that may connect from a browser, like `https://example.com`. The listener"
-                    + " itself, the dashboard and loopback are always allowed. `*` allows all.",
+                "Origins that may connect from a browser, like `https://example.com`. The listener"
+                    + " itself, the dashboard and loopback are always allowed. `*` allows any origin.",
             defaultValue = "")
         List<String> allowedOrigins,
-    @Key("Certificates. The transports `tls` and `secure-websocket` need them.")
+    @Key("Certificates. Required for the `tls` and `secure-websocket` transports.")
         @Nullable TlsConfiguration tls,
     @Key("Acknowledgement level on this listener. Default: `mqtt.acknowledge`.")
         @Applies(Effect.CONNECT)
         @Nullable Acknowledge acknowledge,
     @Key(
-            "Name in access rules, logs and metrics: up to 64 letters, digits, `_` and `-`. Default: like `tcp://127.0.0.1:1883`.")
+            "Name used in access rules, logs and metrics: up to 64 letters, digits, `_` and `-`."
+                + " Default: the listener's URL, like `tcp://127.0.0.1:1883`.")
         @NewKey(3)
         @Nullable String name,
     @Key(value = "Accepts WebSocket clients on every URL path.", defaultValue = "false") @NewKey(3)
         boolean anyPath,
-    @Key(value = "Answers only on this version of IP.", defaultValue = "any") @NewKey(3)
+    @Key(value = "Accepts connections only over this IP version.", defaultValue = "any") @NewKey(3)
         SocketDomain socketDomain,
-    @Key("Answers only on this network interface, like `wg0`. Needs Linux.") @NewKey(3)
+    @Key("Listens only on this network interface, like `wg0`. Requires Linux.") @NewKey(3)
         @Nullable String bindInterface,
     @Key(
             value =
-                "Sources of users that count on this listener: `all`, or `users` and names of sections in `authentication`, like `jwt`. With `[]`, it ignores user names and passwords.",
+                "Authentication sources for this listener: `all`, or a list of `users` and section names"
+                    + " from `authentication`, like `jwt`. With `[]`, the listener ignores user names and passwords.",
             defaultValue = "all")
         @Applies(Effect.CONNECT)
         @NewKey(3)
         List<String> userSources,
     @Key(
-            value = "Users of this listener alone. On it, they replace the source `users`.",
+            value = "Password file for this listener only. It replaces the `users` source on this listener.",
             mustExist = true,
             setBy = SetBy.FILE)
         @Applies(Effect.CONNECT)
         @Nullable Path passwordFile,
     @Key(
             "Whether `allow-anonymous` also covers clients that are not [local](proxies.md#who-counts-as-local).")
-        @Derived("false on loopback addresses where allow-anonymous is not written, else true")
+        @Derived("false on loopback addresses if allow-anonymous is not set, otherwise true")
         @NewKey(4)
         boolean allowRemoteAnonymous,
-    @Key("Time from the answer to a TLS ClientHello until CONNECT.")
-        @Derived("connect-timeout where that is written, else 1m")
+    @Key("Time allowed between the response to a TLS ClientHello and CONNECT.")
+        @Derived("connect-timeout if set, otherwise 1m")
         @Applies(Effect.CONNECT)
         @NewKey(4)
         Duration handshakeTimeout,
@@ -113,7 +117,8 @@ public record ListenerConfiguration(
         ProxyTls proxyTls,
     @Key(
             value =
-                "In a cluster, closes the port while the node drains or is not ready, so that a load balancer tries another node at once.",
+                "In a cluster, closes the port while the node is draining or not ready, so that a load"
+                    + " balancer immediately tries another node.",
             defaultValue = "false")
         @Applies(Effect.NOW)
         @NewKey(4)
@@ -123,7 +128,7 @@ public record ListenerConfiguration(
         @NewKey(4)
         boolean tenantsOnly,
     @Key(
-            value = "Replaces the client ID by the user name, and refuses clients without one.",
+            value = "Replaces the client ID with the user name, and refuses clients without a user name.",
             defaultValue = "false")
         @Applies(Effect.CONNECT)
         @NewKey(4)
@@ -154,13 +159,13 @@ public record ListenerConfiguration(
     violations.require(
         transport.isWebSocket() || !anyPath,
         "any-path",
-        "works only with the transports websocket and secure-websocket; this one is "
+        "works only with the websocket and secure-websocket transports; this listener uses "
             + Spelling.kebab(transport),
         "transport");
     violations.require(
         transport != Transport.UNIX || bindInterface == null && socketDomain == SocketDomain.ANY,
         "transport",
-        "is unix, which has neither bind-interface nor socket-domain");
+        "is unix, which supports neither bind-interface nor socket-domain");
     violations.require(
         bindInterface == null || bindInterface.matches("[!-~]{1,15}"),
         "bind-interface",
@@ -187,7 +192,7 @@ public record ListenerConfiguration(
     violations.require(
         transport.isWebSocket() || path.isEmpty(),
         "path",
-        "works only with the transports websocket and secure-websocket; this one is "
+        "works only with the websocket and secure-websocket transports; this listener uses "
             + Spelling.kebab(transport),
         "transport");
     violations.require(
@@ -230,19 +235,19 @@ public record ListenerConfiguration(
     violations.require(
         transport.isWebSocket() || allowedOrigins.isEmpty(),
         "allowed-origins",
-        "works only with the transports websocket and secure-websocket; this one is "
+        "works only with the websocket and secure-websocket transports; this listener uses "
             + Spelling.kebab(transport),
         "transport");
     violations.require(
         !transport.isSecure() || tls != null,
         "transport",
-        "is %s, which needs the section tls with certificate and key, or with acme: true"
+        "is %s, which needs a tls section with certificate and key, or with acme: true"
             .formatted(Spelling.kebab(transport)),
         "tls");
     violations.require(
         transport.isSecure() || tls == null,
         "tls",
-        "works only with the transports tls and secure-websocket; this one is "
+        "works only with the tls and secure-websocket transports; this listener uses "
             + Spelling.kebab(transport),
         "transport");
     violations.throwIfAny();

@@ -13,7 +13,8 @@ public record LogLevelsConfiguration(
     @Key("The cluster and the store. Default: `log.level`.") @Nullable LogLevel cluster,
     @Key("Data rules, history and sinks. Default: `log.level`.") @Nullable LogLevel telemetry,
     @Key(
-            "Bridges and sources. With `debug`, the client libraries of Kafka, RabbitMQ and Redis log too. Default: `log.level`.")
+            "Bridges and sources. `debug` also enables logging in the Kafka, RabbitMQ and Redis client"
+                + " libraries. Default: `log.level`.")
         @NewKey(2)
         @Nullable LogLevel connectors,
     @Key("The API and alarms. Default: `log.level`.") @Nullable LogLevel admin) {}

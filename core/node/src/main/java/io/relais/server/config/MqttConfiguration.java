@@ -25,15 +25,15 @@ public record MqttConfiguration(
         Duration sysInterval,
     @Key(
             value =
-                "Publishes client events at `$events/client/...`. Who may read `$SYS` may read them"
-                    + " too.",
+                "Publishes client events at `$events/client/...`. Clients that may read `$SYS` may also"
+                    + " read these events.",
             defaultValue = "true")
         @Applies(Effect.NOW)
         boolean events,
     @Key(value = "Highest QoS that clients can use: 0, 1 or 2.", defaultValue = "2")
         @Applies(Effect.CONNECT)
         int maxQos,
-    @Key("Sends every MQTT 5 client to another server. Default: off.") @Applies(Effect.CONNECT)
+    @Key("Redirects every MQTT 5 client to another server. Default: off.") @Applies(Effect.CONNECT)
         @Nullable RedirectConfiguration redirect,
     @Key(
             "Topic prefix that clients receive as Response Information if they ask for it. Relais"
@@ -43,9 +43,9 @@ public record MqttConfiguration(
     @Key(
             value =
                 "When Relais acknowledges a message that must survive a crash: when it is in memory"
-                    + " (`received`), or synced to disk (`persisted`, `replicated`). In a cluster,"
-                    + " both mean the disks of a majority of the nodes. This applies to QoS 1 and 2"
-                    + " messages for persistent sessions and to retained and delayed messages.",
+                    + " (`received`), or synced to disk (`persisted`, `replicated`). In a cluster, both"
+                    + " `persisted` and `replicated` mean synced to disk on a majority of the nodes. This"
+                    + " applies to QoS 1 and 2 messages for persistent sessions and to retained and delayed messages.",
             defaultValue = "persisted")
         @Applies(Effect.CONNECT)
         Acknowledge acknowledge,
@@ -55,7 +55,9 @@ public record MqttConfiguration(
         List<AcknowledgeTopics> acknowledgeTopics,
     @Key(
             value =
-                "Control characters, like a line break, in topics, wills and properties. Many clients fail when they receive them. `allow` raises an alarm. `refuse` disconnects the publisher.",
+                "How to handle control characters, like a line break, in topics, wills and properties."
+                    + " Many clients fail when they receive these characters. `allow` raises an alarm."
+                    + " `refuse` disconnects the publisher.",
             defaultValue = "allow")
         @Applies(Effect.CONNECT)
         @NewKey(3)
@@ -73,7 +75,10 @@ public record MqttConfiguration(
         @NewKey(5)
         @Nullable MaintenanceReasonCodes maintenanceReasonCodes,
     @Key(
-            "How often a single node syncs QoS 0 messages to disk, if they are retained or recorded by a data rule. A longer interval spares an SD card, but a power cut loses the messages of the last interval, and sinks and value alarms get them later. 5ms to 10m. Default: `10s`, but `5ms` in installations created by 1.1.0 or earlier.")
+            "How often a single node syncs QoS 0 messages to disk, if they are retained or recorded by a"
+                + " data rule. A longer interval reduces SD card wear, but a power cut loses the messages of"
+                + " the last interval, and sinks and value alarms receive messages later. 5ms to 10m. Default:"
+                + " `10s`, but `5ms` in installations created by 1.1.0 or earlier.")
         @Applies(Effect.NOW)
         @NewKey(5)
         @Nullable Duration syncInterval)

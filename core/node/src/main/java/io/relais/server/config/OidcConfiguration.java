@@ -12,44 +12,47 @@ import org.jspecify.annotations.Nullable;
 /// Single sign-on to the dashboard with OpenID Connect.
 public record OidcConfiguration(
     @Key("URL of the provider, without `/.well-known/openid-configuration`.") String issuer,
-    @Key("What the provider calls Relais.") String clientId,
-    @Key(value = "Its secret. Default: Relais is a public client.", secret = true)
+    @Key("Client ID under which Relais is registered with the provider.") String clientId,
+    @Key(value = "Client secret. By default, Relais is a public client.", secret = true)
         @Nullable String clientSecret,
-    @Key("Where browsers find the dashboard. With `/sso` after it, this is the redirect URI.")
+    @Key("URL at which browsers reach the dashboard. The redirect URI is this URL followed by `/sso`.")
         String dashboardUrl,
-    @Key("Groups with the role `administrator`.") List<String> administrators,
-    @Key("Groups with the role `operator`.") List<String> operators,
-    @Key("Groups with the role `viewer`.") List<String> viewers,
+    @Key("Groups with the `administrator` role.") List<String> administrators,
+    @Key("Groups with the `operator` role.") List<String> operators,
+    @Key("Groups with the `viewer` role.") List<String> viewers,
     @Key(
             value = "Claim with the groups. It can be a path, like `realm_access.roles`.",
             defaultValue = "groups")
         String groupsClaim,
     @Key(
-            value = "Claim with the name of a person. If it is missing, `email` or `sub` counts.",
+            value = "Claim with the user name. If the claim is missing, Relais uses `email` or `sub`.",
             defaultValue = "preferred_username")
         String usernameClaim,
     @Key(
-            "Scopes beside `openid`. Default: `profile`, `email`, and `groups` if the provider allows it for this client.")
+            "Scopes to request in addition to `openid`. Default: `profile`, `email`, and `groups` if the"
+                + " provider allows it for this client.")
         List<String> scopes,
-    @Key(value = "What the sign-in page calls the provider.", defaultValue = "SSO") String name,
-    @Key(value = "Time until a person must sign in again. Up to 7d.", defaultValue = "8h")
+    @Key(value = "Provider name shown on the sign-in page.", defaultValue = "SSO") String name,
+    @Key(value = "Time until a user must sign in again. Up to 7d.", defaultValue = "8h")
         Duration sessionExpiry,
     @Key(
             value =
-                "File with the authorities to trust for the provider, instead of those of the JDK.",
+                "File with the CA certificates to trust for the provider, instead of the JDK's trust store.",
             mustExist = true)
         @Nullable Path ca,
     @Key(
             value =
-                "Allows `http` to other machines, although anybody on the way can then sign in.",
+                "Allows `http` to other machines. Anyone on the network path can then sign in.",
             defaultValue = "false")
         boolean insecure,
     @Key(
-            "Where the node reaches `issuer`, if browsers use another address: like `http://keycloak:8080/realms/plant`.")
+            "URL at which the node reaches `issuer` if browsers use a different address, like"
+                + " `http://keycloak:8080/realms/plant`.")
         @Nullable String internalUrl,
     @Key(
             value =
-                "How often Relais asks the provider whether a person still has a role. Up to 1h. `0s`: only at the sign-in.",
+                "How often Relais checks with the provider that a user still has a role. Up to 1h. `0s`:"
+                    + " only at sign-in.",
             defaultValue = "2m")
         Duration recheck) {
   /// As in release 1.0.0.
@@ -105,7 +108,7 @@ public record OidcConfiguration(
     violations.require(
         !administrators.isEmpty() || !operators.isEmpty() || !viewers.isEmpty(),
         "administrators",
-        "is empty, like operators and viewers, so nobody could sign in; name a group");
+        "is empty, as are operators and viewers, so nobody could sign in; add a group");
     violations.require(!groupsClaim.isBlank(), "groups-claim", "is empty; name a claim");
     violations.range("session-expiry", sessionExpiry, Duration.ofSeconds(1), Duration.ofDays(7));
     if (internalUrl != null) {

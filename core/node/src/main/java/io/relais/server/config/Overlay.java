@@ -84,7 +84,7 @@ final class Overlay {
                       ? keys.problemWithSetting(key, json)
                       : keys.problemWithSetting(key);
               if (problem != null) {
-                warnings.add("This setting of the API is ignored: " + key + " " + problem);
+                warnings.add("Ignoring a setting made through the API: " + key + " " + problem);
               } else if (!keys.isNamedEntry(key)) {
                 lay(ConfigurationSchema.path(key), json, new Origin.Api(stored.revision(), key));
               }
@@ -116,7 +116,7 @@ final class Overlay {
                 lay(ConfigurationSchema.path(key), json, new Origin.Api(stored.revision(), key));
               } else {
                 warnings.add(
-                    "This setting of the API is ignored: "
+                    "Ignoring a setting made through the API: "
                         + key
                         + " is set in "
                         + present.origin());
@@ -185,7 +185,7 @@ final class Overlay {
       } else if (belongsToALaterPart(rest)) {
         problems.add(
             new Problem(
-                origin, "belongs to a part that this version of Relais does not have; unset it"));
+                origin, "belongs to a feature that this version of Relais does not have; unset it"));
       } else {
         String meant =
             Spelling.nearest(name, environmentNames())
@@ -193,9 +193,9 @@ final class Overlay {
                 .orElse("");
         if (root.entries().stream()
             .anyMatch(entry -> rest.startsWith(entry.environmentName() + "_"))) {
-          problems.add(new Problem(origin, "does not match any key" + meant));
+          problems.add(new Problem(origin, "does not match any setting" + meant));
         } else {
-          warnings.add(origin + " does not match any key and is ignored" + meant);
+          warnings.add(origin + " does not match any setting and is ignored" + meant);
         }
       }
     }
@@ -296,7 +296,7 @@ final class Overlay {
           problems.add(
               new Problem(
                   origin,
-                  "%s is a section; set one of its keys, like %s.%s"
+                  "%s is a section; specify one of its settings, like %s.%s"
                       .formatted(key, key, inner.names().getFirst())));
           return;
         }
@@ -319,7 +319,7 @@ final class Overlay {
       } else {
         String key = String.join(".", path.subList(0, i + 1));
         problems.add(
-            new Problem(origin, "%s has no keys below it; set %s itself".formatted(key, key)));
+            new Problem(origin, "%s has no nested settings; set %s itself".formatted(key, key)));
         return;
       }
     }
@@ -335,7 +335,7 @@ final class Overlay {
     problems.add(
         new Problem(
             origin,
-            "%s is a list of %d; after it comes an index from 0 to %d, not '%s'"
+            "%s is a list of length %d; it must be followed by an index from 0 to %d, not '%s'"
                 .formatted(key, next, next, written)));
     return -1;
   }

@@ -8,13 +8,13 @@ import java.time.Duration;
 
 /// An entry of `authorization.sources`.
 public record PermissionSection(
-    @Key("Kind of source.") String type,
+    @Key("Source type.") String type,
     @Embedded PermissionSource.Settings settings,
-    @Key(value = "How long an answer is used again. `0s`: each message asks.", defaultValue = "1m")
+    @Key(value = "How long a response is cached. With `0s`, Relais queries the source for every message.", defaultValue = "1m")
         Duration cacheTime,
-    @Key(value = "Memory for answers. Beyond it, the oldest go.", defaultValue = "32MiB")
+    @Key(value = "Maximum memory for cached responses. Above this limit, the oldest responses are evicted.", defaultValue = "32MiB")
         long cacheBytes,
-    @Key("Questions that a node asks at once, 1 to 1000.") @Derived("64 for http, else 16")
+    @Key("Maximum number of concurrent requests per node, 1 to 1000.") @Derived("64 for http, otherwise 16")
         int poolSize) {
   public PermissionSection {
     var violations = new Violations();

@@ -13,7 +13,8 @@ public record ProxyConfiguration(
             "Address of the proxy, like `http://proxy.example.com:3128`. `environment` follows `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.")
         String url,
     @Key(
-            "Domains, addresses and networks that need no proxy, like `example.com` or `10.0.0.0/8`. Loopback never gets one.")
+            "Domains, addresses and networks that bypass the proxy, like `example.com` or `10.0.0.0/8`."
+                + " Loopback addresses always bypass it.")
         List<String> noProxy) {
   public static final String ENVIRONMENT = "environment";
 
@@ -30,14 +31,15 @@ public record ProxyConfiguration(
   public static InetSocketAddress address(String url) {
     if (url.contains("@")) {
       throw new IllegalArgumentException(
-          "has a user name, but Relais cannot log in to a proxy; let it accept this machine's address");
+          "has a user name, but Relais cannot log in to a proxy; configure the proxy to accept this"
+              + " machine's address");
     }
     Matcher parts =
         Pattern.compile("(?:http://)?([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})/?")
             .matcher(url.strip());
     if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
       throw new IllegalArgumentException(
-          "must be like http://proxy.example.com:3128, with its port");
+          "must be a URL with a port, like http://proxy.example.com:3128");
     }
     return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
   }

@@ -7,7 +7,7 @@ import io.relais.spi.Violations;
 /// An entry of `queues`.
 
 public record QueueConfiguration(
-    @Key("The topics whose QoS 1 and 2 messages the queue keeps.") String filter) {
+    @Key("Topic filter. The queue stores matching QoS 1 and 2 messages.") String filter) {
   public QueueConfiguration {
     Violations violations = new Violations();
     checkFilter(violations, filter);

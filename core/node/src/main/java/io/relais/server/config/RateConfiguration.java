@@ -9,16 +9,16 @@ import io.relais.spi.Violations;
 public record RateConfiguration(
     @Key(
             value =
-                "Connections per second. Relais refuses further ones (0x9F; 3.x: code 3). `0` means"
-                    + " no limit, here and in the keys below. After a quiet second, the full number"
-                    + " can arrive at once.",
+                "Connections per second. Relais refuses excess connections (0x9F; 3.x: code 3). For this"
+                    + " and the following settings, `0` means no limit. After one idle second, the full number"
+                    + " can arrive in a burst.",
             defaultValue = "0",
             setBy = SetBy.SCOPE)
         int connections,
     @Key(
             value =
-                "Published messages per second. Relais reads faster clients more slowly. It loses"
-                    + " nothing.",
+                "Published messages per second. Relais throttles faster clients by reading from them"
+                    + " more slowly. No messages are lost.",
             defaultValue = "0",
             setBy = SetBy.SCOPE)
         int messages,
@@ -30,7 +30,7 @@ public record RateConfiguration(
             setBy = SetBy.SCOPE)
         long messageBytes,
     @Key(
-            value = "Subscribed filters per second. Relais refuses further ones (0x97 in SUBACK).",
+            value = "Subscribed filters per second. Relais refuses excess subscriptions (0x97 in SUBACK).",
             defaultValue = "0",
             setBy = SetBy.SCOPE)
         int subscribes) {

@@ -7,16 +7,16 @@ import io.relais.spi.Key;
 public record RatesConfiguration(
     @Key("Limits for each client ID.") RateConfiguration client,
     @Key(
-            "Limits for all clients of a user name together. Clients without a user name do not"
-                + " count.")
+            "Limits shared by all clients with the same user name. They do not apply to clients without"
+                + " a user name.")
         RateConfiguration user,
     @Key(
-            "Limits for all clients of an IPv4 address together, or of the first 64 bits of an IPv6"
-                + " address. Behind a proxy, the address in the PROXY header counts.")
+            "Limits shared by all clients with the same IPv4 address or IPv6 /64 prefix. Behind a proxy,"
+                + " Relais uses the address in the PROXY header.")
         RateConfiguration address,
     @Key(
-            "Limits for all clients of a listener together. The `connection-rate` of the listener"
-                + " applies earlier, before TLS and CONNECT.")
+            "Limits shared by all clients of a listener. The listener's `connection-rate` applies"
+                + " earlier, before TLS and CONNECT.")
         RateConfiguration listener) {
 
   public RateSettings settings() {

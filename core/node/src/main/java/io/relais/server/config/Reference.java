@@ -25,56 +25,56 @@ public final class Reference {
 
         This page is generated: `./relais config reference > docs/configuration.md`.
 
-        You can start a node without a configuration: every key has a default. To change some of them, write a YAML file and
-        pass it to the node: `relais start -c relais.yaml`. `relais config check` finds mistakes in the file, and
+        You can start a node without a configuration: every setting has a default. To change settings, write a YAML file and
+        pass it to the node: `relais start -c relais.yaml`. `relais config check` finds errors in the file, and
         `relais config show` prints every value and where it comes from.
 
-        You can also set keys in other ways. If several of them set the same key, the last one in this list wins:
+        Settings can come from several sources. If more than one source defines a setting, the last source in this list wins:
 
         1. the defaults below
         2. changes through the dashboard or the API (`relais ctl config set`)
         3. the configuration file
-        4. environment variables. Write `RELAIS_` and the key in capitals, with `_` for `.` and `-`:
+        4. environment variables. Write `RELAIS_` followed by the setting name in upper case, with `_` for `.` and `-`:
            `RELAIS_LIMITS_PAYLOAD_BYTES=2MiB`
         5. `--listen [TRANSPORT://]HOST:PORT[/PATH]`, which replaces the whole list of listeners. Repeatable.
         6. `--set limits.payload-bytes=2MiB`. Repeatable.
 
         How to write values:
 
-        - Sizes are bytes, or have a unit: `256KiB`, `1MiB`, `2GiB`.
-        - Durations are seconds, or have a unit: `500ms`, `10s`, `5m`, `2h`, `30d`.
+        - Sizes are in bytes, or have a unit: `256KiB`, `1MiB`, `2GiB`.
+        - Durations are in seconds, or have a unit: `500ms`, `10s`, `5m`, `2h`, `30d`.
         - Lists of values are YAML lists, or `a, b`.
-        - Entries of other lists have a number that begins at 0: `--set listeners.0.bind=127.0.0.1:2883`.
-        - `NAME` in a key is a name that you choose: 1 to 64 letters, digits, `_` and `-`. The API sets such an entry as a whole.
+        - Entries of other lists are addressed by a zero-based index: `--set listeners.0.bind=127.0.0.1:2883`.
+        - `NAME` in a setting stands for a name that you choose: 1 to 64 letters, digits, `_` and `-`. The API sets such an entry as a whole.
           If the file, the environment or an option defines the same name, Relais ignores the API's entry. For a tenant, a variable or option overrides only its own setting.
-        - In an environment variable, `PLANT_DB` means the file's entry `plant-db` or `plant_db`. If there is none, it
+        - In an environment variable, `PLANT_DB` means the file's entry `plant-db` or `plant_db`. If neither exists, the variable
           creates `plant-db`.
-        - Relative paths begin at the working directory.
+        - Relative paths are resolved against the working directory.
 
-        A node does not start if a key is unknown or a value is wrong. It reports all mistakes at once.
+        A node does not start if a setting is unknown or a value is invalid. It reports all errors at once.
 
-        The column *changes* says when a running node applies a change:
+        The *changes* column shows when a running node applies a change:
 
         | changes | the new value applies |
         |---|---|
-        | `now` | at once |
+        | `now` | immediately |
         | `connect` | to clients that connect afterwards |
-        | `listener` | when the listener restarts, which happens at once and disconnects its clients |
+        | `listener` | when the listener restarts, which happens immediately and disconnects its clients |
         | `restart` | when the node restarts |
 
-        The column *set by* says who can change the key through the API:
+        The *set by* column shows who can change the setting through the API:
 
         | set by | who |
         |---|---|
-        | `scope` | administrators, and API keys with the scope `configuration:write` |
-        | `administrator` | administrators, and API keys of administrators without scopes |
+        | `scope` | administrators, and API keys with the `configuration:write` scope |
+        | `administrator` | administrators, and API keys with the `administrator` role and no scopes |
         | `file` | nobody: set it in the file, the environment or an option |
-        | `own call` | a separate API call changes it, with its own scope |
+        | `own endpoint` | callers of a dedicated API endpoint, which has its own scope |
 
-        You set the size of heap and direct memory with options of the JVM. By default, they [follow the machine](limits.md#memory):
+        By default, the heap and direct memory sizes [depend on the machine](limits.md#memory). To change them, use JVM options:
         `RELAIS_JVM_OPTIONS="-Xmx4g -XX:MaxDirectMemorySize=2g"`.
 
-        ## Keys
+        ## Settings
 
         """);
     Schema.Section root = keys.root;
@@ -193,7 +193,7 @@ public final class Reference {
       return "";
     }
     return ConfigurationSchema.ownCall(key) != null
-        ? "own call"
+        ? "own endpoint"
         : Spelling.kebab(keys.key(key).orElseThrow().setBy());
   }
 

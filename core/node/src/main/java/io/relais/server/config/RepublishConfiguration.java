@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The section `republish` of a data rule.
 public record RepublishConfiguration(
     @Key(
-            "The new topic. It can have named levels and fields, like `home/{room}`, and `{topic}` and `{client}`.")
+            "The new topic. It can contain named levels and fields, like `home/{room}`, as well as"
+                + " `{topic}` and `{client}`.")
         String topic,
     @Key(
-            value = "Whether each value gets a topic of its own below that one.",
+            value = "Whether to publish each value to its own subtopic of `topic`.",
             defaultValue = "false")
         boolean split,
     @Key("A JSONata expression for the new payload.") @Nullable String payload,
@@ -23,17 +24,17 @@ public record RepublishConfiguration(
     @Key(value = "Whether to add the publisher as `client_id`.", defaultValue = "false")
         boolean addPublisher,
     @Key(
-            value = "Whether to leave out a payload that equals the last one on its topic.",
+            value = "Whether to skip a message whose payload equals the previous payload on its topic.",
             defaultValue = "false")
         boolean onChange,
     @Key(
-            value = "After a message, leave out others on its topic for this long.",
+            value = "How long to skip further messages on a topic after one is republished.",
             defaultValue = "0s")
         Duration throttle,
-    @Key("When the new message expires, from the arrival. Default: with the original.")
+    @Key("Expiry interval of the new message, measured from arrival. Default: it expires with the original message.")
         @Nullable Duration expiry,
-    @Key("QoS of the new message. Default: that of the original.") @Nullable Integer qos,
-    @Key("Whether the new message is retained. Default: as the original.")
+    @Key("QoS of the new message. Default: same as the original message.") @Nullable Integer qos,
+    @Key("Whether the new message is retained. Default: same as the original message.")
         @Nullable Boolean retain) {
   public RepublishConfiguration {
     var violations = new Violations();

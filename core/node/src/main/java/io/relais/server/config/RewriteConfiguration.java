@@ -14,8 +14,8 @@ public record RewriteConfiguration(
         RewriteAction action,
     @Key(
             "Topics that the rule applies to, as a topic filter like `y/+/z/#`. For subscriptions,"
-                + " Relais compares the filter as if it were a topic. Here and in the next two"
-                + " keys, it ignores `$share/<group>/`, `$exclusive/` and `$delayed/<seconds>/`.")
+                + " Relais matches the client's filter as if it were a topic. For this and the next two"
+                + " settings, Relais ignores the `$share/<group>/`, `$exclusive/` and `$delayed/<seconds>/` prefixes.")
         String sourceTopic,
     @Key(
             "Regular expression that Relais searches for in the topic, in RE2 syntax. Up to 1024"

@@ -23,12 +23,12 @@ public record RuleConfiguration(
                 + " except for `connect`, which has no filter.")
         @Nullable String filter,
     @Key(
-            "Applies only to clients with this user name. `''`: only to clients without one."
-                + " Default, here and in the next five keys: any.")
+            "Applies only to clients with this user name. `''` matches only clients without a user name."
+                + " Default for this and the next five settings: any.")
         @Nullable String username,
     @Key(
-            "Applies only to this client ID. In a rule about connecting, `%u` stands for the user"
-                + " name, and `*` at the end for any text.")
+            "Applies only to this client ID. In a connect rule, `%u` stands for the user name, and a"
+                + " trailing `*` matches any string.")
         @Nullable String clientId,
     @Key("Applies only to clients from this address or range, like `10.0.0.0/8`.")
         @Nullable String address,
@@ -38,7 +38,7 @@ public record RuleConfiguration(
     @Key("Applies only to clients of the listener with this `name`.") @Nullable String listener,
     @Key(value = "Highest QoS that the rule applies to: 0, 1 or 2.", defaultValue = "2") int maxQos,
     @Key(
-            value = "Applies only to retained messages, only to others, or to both.",
+            value = "Whether the rule applies to retained messages, non-retained messages, or both.",
             defaultValue = "any")
         RuleRetain retain) {
   private static final String OF_MESSAGES = "applies to messages, not to connecting; leave it out";

@@ -47,7 +47,7 @@ sealed interface Schema {
 
     /// For messages.
     String example() {
-      return entries.isEmpty() ? "a section" : "a section with keys like " + names().getFirst();
+      return entries.isEmpty() ? "a section" : "a section with settings like " + names().getFirst();
     }
   }
 

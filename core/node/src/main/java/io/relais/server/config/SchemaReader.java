@@ -106,7 +106,7 @@ final class SchemaReader {
     for (Schema.Entry entry : entries) {
       if (!names.add(entry.name())) {
         throw new IllegalArgumentException(
-            "A plugin uses the name '%s' in a section that has such a key already; rename it"
+            "A plugin uses the name '%s' in a section that already has a setting with that name; rename it"
                 .formatted(entry.name()));
       }
     }
@@ -126,7 +126,7 @@ final class SchemaReader {
         entries.add(entry(component, key, here));
       } else if (!component.isAnnotationPresent(Embedded.class)) {
         if (!isEmbedded) {
-          throw new IllegalArgumentException(name(component) + " needs the annotation @Key");
+          throw new IllegalArgumentException(name(component) + " needs the @Key annotation");
         }
       } else if (component.getType() == Map.class) {
         plugins.extensions(valueType(component)).forEach(one -> entries.add(entry(one, here)));
@@ -225,7 +225,7 @@ final class SchemaReader {
               .orElseGet(Schema.Missing::new);
       default ->
           throw new IllegalArgumentException(
-              "%s has the type %s, which no key can have"
+              "%s has the type %s, which is not supported for settings"
                   .formatted(name(component), type.getTypeName()));
     };
   }

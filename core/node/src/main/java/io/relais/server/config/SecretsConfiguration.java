@@ -15,16 +15,20 @@ import org.jspecify.annotations.Nullable;
 public record SecretsConfiguration(
     @Key(
             value =
-                "Key with at least 32 random characters, as from `openssl rand -hex 32`. Earlier keys can follow, after spaces. Default: the node makes one, in `secret.key` in its data directory.",
+                "Encryption key of at least 32 random characters, for example from `openssl rand -hex"
+                    + " 32`. Previous keys can follow, separated by spaces. Default: the node generates a key"
+                    + " and saves it as `secret.key` in its data directory.",
             secret = true)
         @Nullable String key,
     @Key(
-            value = "File with such keys, one a line. Use it instead of `key`.",
+            value = "File with encryption keys, one per line. Use it instead of `key`.",
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path keyFile,
     @Key(
-            "Whether the key is in the store, and so in backups and exports. Default: it stays as it is, which at first is `true` only for data from before 1.1.0.")
+            "Whether the encryption key is kept in the store, and therefore included in backups and"
+                + " exports. Default: keep the current state, which is initially `true` only for data created"
+                + " before 1.1.0.")
         @Applies(Effect.NOW)
         @NewKey(4)
         @Nullable Boolean keyInBackups) {
@@ -32,7 +36,7 @@ public record SecretsConfiguration(
 
   private static final int TEXT_MAX = 16_000;
   private static final String ADVICE =
-      "must have keys of at least 32 ASCII characters without spaces, as from `openssl rand -hex 32`";
+      "must have keys of at least 32 ASCII characters without spaces, for example from `openssl rand -hex 32`";
 
   public SecretsConfiguration {
     var violations = new Violations();
@@ -45,7 +49,7 @@ public record SecretsConfiguration(
     violations.require(
         (key == null && keyFile == null) || !Boolean.TRUE.equals(keyInBackups),
         "key-in-backups",
-        "is true, but a key of the configuration is never stored; remove one of them");
+        "is true, but a configured encryption key is never stored; remove this setting or the key");
     violations.throwIfAny();
   }
 

@@ -9,7 +9,7 @@ import io.relais.spi.toolkit.Template;
 
 /// An entry of `telemetry.sources`.
 public record SourceSection(
-    @Key("Kind of source.") String type,
+    @Key("Source type.") String type,
     @Embedded Source.Settings settings,
     @Key(
             "MQTT topic of the messages. It can contain `{key}`, and the names of headers or fields, like `commands/{device}`.")

@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /// An entry of `streams`.
 public record StreamConfiguration(
-    @Key("The topics whose messages the stream records.") String filter,
+    @Key("Topic filter. The stream records matching messages.") String filter,
     @Key(value = "How long a message can be replayed. At least 1s.", defaultValue = "24h")
         Duration retention) {
   public StreamConfiguration {

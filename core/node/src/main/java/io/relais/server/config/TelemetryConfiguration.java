@@ -22,7 +22,8 @@ public record TelemetryConfiguration(
     @Key("The built-in database for points.") History.@Nullable Settings history,
     @Key(
             value =
-                "How much can wait for the history and the sinks, for all rules together. Beyond this, the oldest messages are lost. At least 1KiB.",
+                "Maximum size of the backlog for the history and the sinks, across all rules. Above this"
+                    + " limit, the oldest messages are dropped. At least 1KiB.",
             defaultValue = "10GiB")
         long backlogBytes,
     @Key(

@@ -28,37 +28,41 @@ import org.jspecify.annotations.Nullable;
 /// [Rule] gets their values by name.
 public record TelemetryRuleConfiguration(
     @Key(
-            "Topic filter. Named levels become tags: `plant/{site}/{machine}`. The level `{field}` names the field. `+` and `#` give the tag `topic`.")
+            "Topic filter. Named levels become tags: `plant/{site}/{machine}`. A `{field}` level"
+                + " provides the field name. `+` and `#` add a `topic` tag.")
         String filter,
     @Key(
             value =
-                "Where the points go: `history`, or names of sinks. A rule that only republishes has `[]`.",
+                "Destinations for the points: `history` or sink names. Use `[]` for a rule that only"
+                    + " republishes.",
             defaultValue = "history")
         List<String> to,
     @Key(
-            "When the history deletes the points. `never` keeps them. Default: `telemetry.history.retention`.")
+            "How long the history keeps the points. `never` keeps them forever. Default:"
+                + " `telemetry.history.retention`.")
         @Nullable Duration retention,
     @Key("The fields to keep. Default: all. At most 200.") List<Field> fields,
     @Key(value = "Whether to also keep the fields that are not listed.", defaultValue = "false")
         boolean otherFields,
     @Key(
-            "The field of the payload that has the time. Default: a point gets the time when its message arrived.")
+            "Payload field that contains the timestamp. Default: the arrival time of the message.")
         @Nullable String timeField,
-    @Key("The unit of a time that is a number. Default: guessed from its size.")
+    @Key("Unit of numeric timestamps. Default: inferred from the magnitude.")
         @Nullable Unit timeUnit,
     @Key("Alarms on values or on silence. At most 20.") List<Alarm> alarms,
     @Embedded @NewKey(3) LayoutConfiguration layout,
     @Key(
-            "When the history deletes the summaries of numbers, one for each quarter of an hour. Default: with the points.")
+            "How long the history keeps the 15-minute summaries of numeric values. Default: as long as"
+                + " the points.")
         @NewKey(3)
         @Nullable Duration summaryRetention,
-    @Key("The text of a JSON Schema. A payload that does not fit is a failure.") @NewKey(3)
+    @Key("JSON Schema, as a string. A payload that does not match the schema counts as a failure.") @NewKey(3)
         @Nullable String schema,
     @Key(
-            "A JSONata expression, like `temp > 30`. The rule takes only messages for which it is true.")
+            "A JSONata expression, like `temp > 30`. The rule processes only messages for which it is true.")
         @NewKey(3)
         @Nullable String condition,
-    @Key("Fields from expressions. At most 20.") @NewKey(3) List<Computed> computed,
+    @Key("Fields computed from expressions. At most 20.") @NewKey(3) List<Computed> computed,
     @Key("Publishes the result as a new message. See [republishing.md](republishing.md).")
         @NewKey(3)
         @Nullable RepublishConfiguration republish) {
@@ -228,19 +232,21 @@ public record TelemetryRuleConfiguration(
 
   /// An entry of `fields`.
   public record Field(
-      @Key("The name in the payload, like `ENERGY.Power`. An object stands for all values in it.")
+      @Key("Field name in the payload, like `ENERGY.Power`. The name of an object selects all values in that object.")
           String from,
-      @Key("The name to store. Default: the same.") @Nullable String name,
-      @Key(value = "Multiplies the number.", defaultValue = "1") double scale,
-      @Key(value = "Is added after scaling.", defaultValue = "0") double offset,
-      @Key(value = "What its values become.", defaultValue = "auto") @NewKey(3) Rule.Type type,
-      @Key("The numbers that texts stand for, like `[ON=1, OFF=0]`. Case does not matter.")
+      @Key("Name to store the field under. Default: its name in the payload.") @Nullable String name,
+      @Key(value = "Factor to multiply the value by.", defaultValue = "1") double scale,
+      @Key(value = "Offset to add after scaling.", defaultValue = "0") double offset,
+      @Key(value = "Type to convert the values to.", defaultValue = "auto") @NewKey(3) Rule.Type type,
+      @Key("Maps strings to numbers, like `[ON=1, OFF=0]`. Case-insensitive.")
           @NewKey(3)
           List<String> map,
-      @Key("Shown with the value in charts and alarms, like `°C`.") @NewKey(3)
+      @Key("Unit shown with the value in charts and alarms, like `°C`.") @NewKey(3)
           @Nullable String unit,
       @Key(
-              "A [Jinja template](discovery.md#templates) that gives the value, like `{{ value_json.t / 10 }}`. Then `from` is a topic filter, entries for several topics can have one `name`, and a `map` leaves out the results that it lacks.")
+              "A [Jinja template](discovery.md#templates) that computes the value, like `{{ value_json.t"
+                  + " / 10 }}`. With a template, `from` is a topic filter, and entries for different topics"
+                  + " can share a `name`. If `map` is set, results that it does not list are skipped.")
           @NewKey(4)
           @Nullable String template) {
     public Field {
@@ -253,7 +259,7 @@ public record TelemetryRuleConfiguration(
         violations.require(
             Topics.problemWithFilter(from) == null,
             "from",
-            "must be a topic filter, because the field has a template; # takes all topics of the rule");
+            "must be a topic filter, because the field has a template; # matches all topics of the rule");
         violations.require(name != null, "name", "is missing; a field with a template needs one");
       }
       for (String entry : map) {
@@ -265,7 +271,7 @@ public record TelemetryRuleConfiguration(
       violations.require(
           type != Rule.Type.TEXT || (map.isEmpty() && scale == 1 && offset == 0),
           "type",
-          "is text, which has no scale, offset or map");
+          "is text, which does not support scale, offset or map");
       checkName("name", name, violations);
       violations.throwIfAny();
     }
@@ -310,7 +316,7 @@ public record TelemetryRuleConfiguration(
 
   /// An entry of `computed`.
   public record Computed(
-      @Key("The name to store.") String name,
+      @Key("Name to store the field under.") String name,
       @Key("A JSONata expression, like `volts * amperes`.") String expression) {
     public Computed {
       Violations violations = new Violations();
@@ -324,17 +330,18 @@ public record TelemetryRuleConfiguration(
       @Key("The name that operators see.") String name,
       @Key("The stored name of the field to watch. With `silence`, the default is any field.")
           @Nullable String field,
-      @Key("Watch only series that have all these tags, each like `site:lyon`.") List<String> tags,
-      @Key("Raise the alarm if the value is above this.") @Nullable Double above,
-      @Key("Raise the alarm if the value is below this.") @Nullable Double below,
-      @Key(value = "How long the value must stay above or below.", defaultValue = "0s")
+      @Key("Watch only series that have all these tags, in the form `site:lyon`.") List<String> tags,
+      @Key("Raise the alarm if the value is above this threshold.") @Nullable Double above,
+      @Key("Raise the alarm if the value is below this threshold.") @Nullable Double below,
+      @Key(value = "How long the value must stay above or below the threshold.", defaultValue = "0s")
           Duration duration,
       @Key(
-              "Raise the alarm if a series has no value for this long. Not together with `above` or `below`.")
+              "Raise the alarm if a series has no value for this long. Cannot be combined with `above`"
+                  + " or `below`.")
           @Nullable Duration silence,
-      @Key("The [channels](notifications.md) that tell people about it.") @NewKey(3)
+      @Key("The [channels](notifications.md) to notify about this alarm.") @NewKey(3)
           List<String> channels,
-      @Key("How far the value must return from `above` or `below` before the alarm ends.")
+      @Key("How far the value must move back past the `above` or `below` threshold before the alarm clears.")
           @NewKey(4)
           @Nullable Double hysteresis) {
     public Alarm(

@@ -16,21 +16,23 @@ import org.jspecify.annotations.Nullable;
 /// A tenant.
 public record TenantConfiguration(
     @Key(
-            "Prefix of its topics, which its clients do not see. It ends with `/`. Default: the name of the tenant, and `/`.")
+            "Prefix for the tenant's topics, hidden from its clients. It ends with `/`. Default: the"
+                + " tenant name followed by `/`.")
         @Nullable String mountPoint,
-    @Key(value = "Names of listeners whose clients belong to it.", defaultValue = "")
+    @Key(value = "Names of listeners whose clients belong to the tenant.", defaultValue = "")
         List<String> listeners,
-    @Key(value = "Users that belong to it.", defaultValue = "") List<String> users,
-    @Key(value = "Groups whose members belong to it.", defaultValue = "") List<String> groups,
+    @Key(value = "Users that belong to the tenant.", defaultValue = "") List<String> users,
+    @Key(value = "Groups whose members belong to the tenant.", defaultValue = "") List<String> groups,
     @Key(
-            value = "Connected clients, on all nodes together. `0`: no limit, here and below.",
+            value = "Maximum number of connected clients across all nodes. For this and the following settings,"
+                + " `0` means no limit.",
             defaultValue = "0")
         int connections,
-    @Key(value = "Persistent sessions.", defaultValue = "0") int sessions,
-    @Key(value = "Size of its queued, retained and delayed messages.", defaultValue = "0")
+    @Key(value = "Maximum number of persistent sessions.", defaultValue = "0") int sessions,
+    @Key(value = "Maximum total size of the tenant's queued, retained and delayed messages.", defaultValue = "0")
         long storedBytes,
-    @Key("Rates of all its clients together.") RateConfiguration rates,
-    @Key(value = "Named queues that its clients can create.", defaultValue = "0") @NewKey(5)
+    @Key("Rate limits shared by all of the tenant's clients.") RateConfiguration rates,
+    @Key(value = "Maximum number of named queues that the tenant's clients can create.", defaultValue = "0") @NewKey(5)
         int queues) {
   private static final int TENANTS_MAX = 1_000;
 
@@ -113,7 +115,7 @@ public record TenantConfiguration(
                   if (!owner.equals(one.name())) {
                     violations.add(
                         key + kind,
-                        "has '%s', and so has the tenant %s; remove it from one"
+                        "has '%s', which also belongs to the tenant %s; remove it from one of the tenants"
                             .formatted(name, owner));
                   }
                 }
@@ -129,7 +131,8 @@ public record TenantConfiguration(
         all.values().stream().anyMatch(one -> !one.users.isEmpty() || !one.groups.isEmpty());
     return goesByLogin && listeners.stream().noneMatch(ListenerConfiguration::tenantsOnly)
         ? Optional.of(
-            "A client that belongs to no tenant sees the topics of all. Set tenants-only on the listeners of the tenants")
+            "A client that belongs to no tenant sees the topics of all tenants. Set tenants-only on the"
+                + " listeners that tenants use")
         : Optional.empty();
   }
 }

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 public record TlsConfiguration(
     @Key(
             value =
-                "The server's certificate and the intermediate ones, as PEM, DER or PKCS#12. Required without `acme`.",
+                "Server certificate and intermediate certificates, as PEM, DER or PKCS#12. Required"
+                    + " unless `acme` is set.",
             mustExist = true)
         @Nullable Path certificate,
     @Key(
-            value = "Private key of the certificate. Default: it is in the same file.",
+            value = "Private key of the certificate. Default: read from the `certificate` file.",
             mustExist = true)
         @Nullable Path key,
     @Key(
@@ -31,39 +32,42 @@ public record TlsConfiguration(
         @Nullable Path keyPasswordFile,
     @Key(
             value =
-                "File with the authorities for client certificates. Relais also finds its own intermediate certificates there.",
+                "File with the CA certificates for verifying client certificates. Relais also looks for"
+                    + " its own intermediate certificates in this file.",
             mustExist = true)
         @Nullable Path ca,
-    @Key("Directory with more of `ca`, prepared by `openssl rehash`.") @NewKey(3)
+    @Key("Directory with CA certificates in addition to `ca`, prepared with `openssl rehash`.") @NewKey(3)
         @Nullable Path caDirectory,
     @Key(value = "Whether clients need a certificate.", defaultValue = "none")
         ClientCertificate clientCertificate,
     @Key(value = "TLS versions: 1.2, 1.3.", defaultValue = "1.2, 1.3") List<String> versions,
     @Key(
             value =
-                "Cipher suites, by their names in OpenSSL or IANA. A TLS version of which none is named offers all that have forward secrecy.",
+                "Cipher suites, by their OpenSSL or IANA names. If no suite is listed for a TLS version,"
+                    + " that version offers all suites with forward secrecy.",
             defaultValue = "")
         @NewKey(3)
         List<String> ciphers,
     @Key(
             value =
-                "Which part of the client certificate becomes the user name: none, the common name,"
-                    + " or the first alternative name that is a DNS name, a URI or an email"
-                    + " address, or the whole subject. Of several common names, `cn` takes the last and `first-cn` the first.",
+                "Which part of the client certificate becomes the user name: none, the common name, the"
+                    + " first subject alternative name of a given type (DNS name, URI or email address), or"
+                    + " the whole subject. If there are several common names, `cn` uses the last and"
+                    + " `first-cn` the first.",
             defaultValue = "none")
         UsernameFrom usernameFrom,
     @Key(
             value =
-                "Lists of revoked certificates (CRL), as PEM or DER files. If you set any, each"
-                    + " authority of a client certificate needs a current list that does not"
-                    + " contain the certificate.",
+                "Certificate revocation lists (CRLs), as PEM or DER files. If set, each CA of a client"
+                    + " certificate needs a current CRL that does not list the certificate.",
             defaultValue = "")
         List<Path> crl,
-    @Key(value = "Uses the certificate of the section `acme`.", defaultValue = "false") @NewKey(3)
+    @Key(value = "Uses the certificate from the `acme` section.", defaultValue = "false") @NewKey(3)
         boolean acme,
     @Key(
             value =
-                "Uses what a program has given to `tls` of its [builder](embedding.md#tls), which sets this key.",
+                "Uses the TLS configuration that an embedding application passes to the"
+                    + " [builder's](embedding.md#tls) `tls` method. The builder sets this value.",
             defaultValue = "false",
             setBy = SetBy.FILE)
         boolean fromProgram) {
@@ -134,7 +138,8 @@ public record TlsConfiguration(
                 && crl.isEmpty()
                 && Stream.of(certificate, key, ca, caDirectory).allMatch(Objects::isNull)),
         "from-program",
-        "is true, so leave out certificate, key, ca, crl and acme. The SSLContext or KeyStore says whom to trust");
+        "is true, so leave out certificate, key, ca, crl and acme. The SSLContext or KeyStore determines"
+            + " which certificates are trusted");
     violations.require(
         acme || fromProgram || certificate != null, "certificate", "is missing", "acme");
     violations.require(
@@ -161,7 +166,7 @@ public record TlsConfiguration(
             || caDirectory != null
             || fromProgram,
         "client-certificate",
-        "is %s, which needs ca, the authority to check them against"
+        "is %s, which needs ca, the certificate authority that client certificates are verified against"
             .formatted(Spelling.kebab(clientCertificate)),
         "ca");
     violations.require(
@@ -183,7 +188,7 @@ public record TlsConfiguration(
           "is %s, which %s"
               .formatted(
                   file.toAbsolutePath().normalize(),
-                  Files.exists(file) ? "may not be read by this user" : "does not exist"));
+                  Files.exists(file) ? "is not readable by this user" : "does not exist"));
     }
     violations.throwIfAny();
   }

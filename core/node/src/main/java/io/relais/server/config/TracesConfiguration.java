@@ -8,20 +8,19 @@ import io.relais.spi.Violations;
 public record TracesConfiguration(
     @Key(
             value =
-                "Packets that the node remembers for the timelines of clients: CONNECT, SUBSCRIBE,"
-                    + " DISCONNECT, the answers, and lost connections. It remembers the same number"
-                    + " of other packets of clients that somebody watches. `0` turns this off. Up"
-                    + " to 100000.",
+                "Number of packets that the node keeps for client timelines: CONNECT, SUBSCRIBE,"
+                    + " DISCONNECT, their responses, and lost connections. The node keeps the same number of"
+                    + " other packets for watched clients. `0` turns this off. Up to 100000.",
             defaultValue = "4000")
         int controlPackets,
     @Key(
-            value = "Messages whose delivery the node remembers. `0` turns this off. Up to 100000.",
+            value = "Number of messages for which the node keeps a delivery trace. `0` turns this off. Up to 100000.",
             defaultValue = "1000")
         int messages,
     @Key(
             value =
-                "Messages that the node remembers per second. If there are more, it takes a sample."
-                    + " 1 to 10000.",
+                "Maximum number of messages traced per second. Above this rate, the node samples"
+                    + " messages. 1 to 10000.",
             defaultValue = "100")
         int messagesPerSecond) {
   static final int ENTRIES_MAX = 100_000;

@@ -31,8 +31,8 @@ public final class WebAddress {
       return "contains a user name or password, which would appear in logs; leave it out";
     }
     if (scheme.equals("http") && !insecure && !Loopback.isHost(host)) {
-      return "uses http to another machine, where anybody on the way can read and change the data;"
-          + " use https, or set insecure: true";
+      return "uses http to another machine, so anyone on the network path can read and change the data; use"
+          + " https, or set insecure: true";
     }
     return Urls.problemWithHttps(url);
   }

@@ -24,7 +24,7 @@ public record WebhookConfiguration(
                 + " `alarm.raised`, `alarm.cleared`.")
         List<String> events,
     @Key(value = "Topic filters for `message.published`.", defaultValue = "") List<String> topics,
-    @Key("Headers of each request. They can contain secrets.")
+    @Key("Headers to send with each request. They can contain secrets.")
         List<WebhookHeaderConfiguration> headers,
     @Key(value = "Events per request, 1 to 10000.", defaultValue = "100") int batchEvents,
     @Key(
@@ -34,30 +34,30 @@ public record WebhookConfiguration(
         Duration batchTime,
     @Key(
             value =
-                "Events that can wait, 1 to 1000000, with up to 64 MiB. Relais drops further ones"
-                    + " and counts them.",
+                "Maximum number of queued events, 1 to 1000000. The queue is also limited to 64 MiB."
+                    + " Relais drops and counts excess events.",
             defaultValue = "10000")
         int queueEvents,
-    @Key(value = "How long Relais waits for an answer, 10 ms to 1 minute.", defaultValue = "5s")
+    @Key(value = "How long Relais waits for a response, 10 ms to 1 minute.", defaultValue = "5s")
         Duration timeout,
     @Key(
             value =
-                "How often Relais tries to send a batch before it drops the events, up to 100. `0`: until it succeeds.",
+                "How many times Relais tries to send a batch before it drops the events, up to 100. `0`:"
+                    + " retry until it succeeds.",
             defaultValue = "0")
         int attempts,
     @Key(
             value =
-                "Time before the second attempt, 1 ms to 1 minute. It doubles with each attempt, up"
-                    + " to a minute.",
+                "Delay before the first retry, 1 ms to 1 minute. It doubles with each attempt, up to a minute.",
             defaultValue = "1s")
         Duration retryWait,
     @Key(
-            value = "PEM file with the authorities to trust, instead of those of the JDK.",
+            value = "PEM file with the CA certificates to trust, instead of the JDK's trust store.",
             mustExist = true)
         @Nullable Path ca,
     @Key(
             value =
-                "Allows `http` to another machine, although anybody on the way can read the data.",
+                "Allows `http` to another machine. Anyone on the network path can then read the data.",
             defaultValue = "false")
         boolean insecure,
     @Key(
@@ -115,7 +115,7 @@ public record WebhookConfiguration(
       violations.require(
           WebhookEvent.of(event) != null,
           "events",
-          "contains '%s'; use some of %s"
+          "contains '%s'; choose from %s"
               .formatted(event, String.join(", ", WebhookEvent.labels())));
       violations.require(
           tenant == null
@@ -137,7 +137,7 @@ public record WebhookConfiguration(
     violations.require(
         topics.isEmpty() != events.contains(WebhookEvent.MESSAGE_PUBLISHED.label()),
         "topics",
-        "needs the event message.published, and that event needs topics",
+        "needs the message.published event, and that event needs topics",
         "events");
     violations.range("batch-events", batchEvents, 1, 10_000);
     violations.range("batch-time", batchTime, Duration.ZERO, Duration.ofMinutes(1));

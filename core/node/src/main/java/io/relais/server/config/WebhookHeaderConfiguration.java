@@ -36,7 +36,7 @@ public record WebhookHeaderConfiguration(
     }
     String text = SavedText.lenient(Files.readAllBytes(valueFile)).strip();
     if (!isValue(text)) {
-      throw new IOException(valueFile + ": it contains characters that a header cannot have");
+      throw new IOException(valueFile + ": it contains characters that are not allowed in a header");
     }
     return text;
   }

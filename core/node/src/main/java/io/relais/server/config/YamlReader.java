@@ -59,7 +59,7 @@ public final class YamlReader {
     }
     return new Problem(
         at,
-        "is not YAML: "
+        "is not valid YAML: "
             + (found.contains("(TAB)") ? "this line contains a tab; indent with spaces" : found));
   }
 
@@ -74,7 +74,7 @@ public final class YamlReader {
     if (root instanceof Value.Table table) {
       return table;
     }
-    problems.add(new Problem(root.origin(), "is not a list of keys, like `node: {id: n1}`"));
+    problems.add(new Problem(root.origin(), "is not a mapping of settings, like `node: {id: n1}`"));
     return Value.Table.empty(start);
   }
 

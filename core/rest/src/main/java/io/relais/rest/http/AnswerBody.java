@@ -44,13 +44,13 @@ final class AnswerBody extends OutputStream {
   @Override
   public void write(byte[] bytes, int at, int count) throws IOException {
     if (closed) {
-      throw new IOException("The answer has ended");
+      throw new IOException("The response has ended");
     }
     if (count == 0 || kind == Kind.NONE) {
       return;
     }
     if (kind == Kind.LENGTH && count > left) {
-      throw new IOException("The answer is longer than it was announced");
+      throw new IOException("The response is longer than its declared length");
     }
     left -= count;
     if (kind == Kind.CHUNKS) {

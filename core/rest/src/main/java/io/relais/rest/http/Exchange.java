@@ -94,7 +94,7 @@ public final class Exchange {
   /// @param length the length of the body; 0: unknown; -1: there is no body
   public void sendResponseHeaders(int status, long length) throws IOException {
     if (this.status >= 0) {
-      throw new IOException("The answer has begun already");
+      throw new IOException("The response has already started");
     }
     this.status = status;
     connection.arrived();
@@ -134,7 +134,7 @@ public final class Exchange {
   public OutputStream getResponseBody() {
     AnswerBody there = answer;
     if (there == null) {
-      throw new IllegalStateException("The answer has not begun");
+      throw new IllegalStateException("The response has not started");
     }
     return there;
   }

@@ -82,9 +82,9 @@ final class HttpConnection implements Runnable {
       socket.setSendBufferSize(SEND_BUFFER_BYTES);
       serveAll();
     } catch (IOException e) {
-      LOG.debug("The connection of {} ended: {}", address, e.toString());
+      LOG.debug("The connection from {} ended: {}", address, e.toString());
     } catch (RuntimeException e) {
-      LOG.error("A request of {} failed", address, e);
+      LOG.error("A request from {} failed", address, e);
     } finally {
       places.leave(this);
       abort();
@@ -196,7 +196,7 @@ final class HttpConnection implements Runnable {
       throw new BadRequest(
           431,
           "Request header fields too large",
-          "The address and the headers of a request can have up to " + HEAD_BYTES_MAX + " bytes",
+          "The URL and headers of a request are limited to " + HEAD_BYTES_MAX + " bytes",
           Reason.HEAD);
     } else if (server.budget().take(buffer.length)) {
       buffer = Arrays.copyOf(buffer, 2 * buffer.length);
@@ -334,7 +334,7 @@ final class HttpConnection implements Runnable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("The connection of {} was not closed well: {}", address, e.toString());
+      LOG.debug("The connection from {} did not close cleanly: {}", address, e.toString());
     }
   }
 }

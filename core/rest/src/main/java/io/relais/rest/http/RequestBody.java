@@ -62,7 +62,7 @@ final class RequestBody extends InputStream {
     }
     int read = connection.read(into, at, (int) Math.min(count, left));
     if (read < 0) {
-      throw new EOFException("The body ended before it was whole");
+      throw new EOFException("The body ended before it was complete");
     }
     left -= read;
     unpaced += read;
@@ -78,7 +78,7 @@ final class RequestBody extends InputStream {
 
   private void beginChunk() throws IOException {
     if (begun && !line().isEmpty()) {
-      throw new IOException("A chunk is longer than it said");
+      throw new IOException("A chunk is longer than its declared size");
     }
     begun = true;
     String size = line().split(";", 2)[0].strip();
@@ -107,7 +107,7 @@ final class RequestBody extends InputStream {
     var line = new StringBuilder();
     for (int next = connection.read(); next != '\n'; next = connection.read()) {
       if (next < 0 || line.length() == LINE_BYTES_MAX) {
-        throw new IOException("A line between chunks has no end");
+        throw new IOException("A line between chunks is not terminated");
       }
       if (next != '\r') {
         line.append((char) next);

@@ -52,7 +52,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
         || first.length != 3
         || !isToken(first[0])
         || !first[2].startsWith("HTTP/1.")) {
-      throw BadRequest.malformed("The first line is not like 'GET /path HTTP/1.1'");
+      throw BadRequest.malformed("The request line is not of the form 'GET /path HTTP/1.1'");
     }
     boolean http11 = !first[2].equals("HTTP/1.0");
     int hosts = headers.getOrDefault("Host", List.of()).size();
@@ -66,7 +66,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
   private static void header(String line, Headers into) throws BadRequest {
     int colon = line.indexOf(':');
     if (colon < 0 || !isToken(line.substring(0, colon))) {
-      throw BadRequest.malformed("A header is not like 'Name: value'");
+      throw BadRequest.malformed("A header is not of the form 'Name: value'");
     }
     String value = line.substring(colon + 1).strip();
     if (value.chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7F)) {
@@ -96,7 +96,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
     } catch (URISyntaxException e) {
       // said below
     }
-    throw BadRequest.malformed("The address of the request is not encoded correctly");
+    throw BadRequest.malformed("The request URL is not encoded correctly");
   }
 
   private static long length(Headers headers, boolean http11) throws BadRequest {

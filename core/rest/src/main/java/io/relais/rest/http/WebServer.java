@@ -95,7 +95,7 @@ public final class WebServer implements AutoCloseable {
           pause();
         }
       } catch (RejectedExecutionException e) {
-        LOG.debug("The node ends before a connection is served: {}", e.toString());
+        LOG.debug("The node stopped before a connection was served: {}", e.toString());
       }
     }
   }
@@ -159,7 +159,7 @@ public final class WebServer implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.debug("The API was not closed well: {}", e.toString());
+      LOG.debug("The API did not shut down cleanly: {}", e.toString());
     }
     here.all().forEach(HttpConnection::abort);
     elsewhere.all().forEach(HttpConnection::abort);

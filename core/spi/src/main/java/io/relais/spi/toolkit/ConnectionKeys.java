@@ -25,14 +25,14 @@ public record ConnectionKeys(
   public static final String PASSWORD_FILE =
       "File that contains the password. Use it instead of `password`.";
   public static final String CA =
-      "PEM file with the authorities to trust, instead of those of the JDK.";
+      "PEM file with the CA certificates to trust, instead of the JDK's trust store.";
   public static final String CERTIFICATE = "PEM file with a client certificate.";
-  public static final String CERTIFICATE_KEY = "PEM file with the key of the client certificate.";
+  public static final String CERTIFICATE_KEY = "PEM file with the private key of the client certificate.";
   public static final String INSECURE =
-      "Allows a connection to another machine without TLS, although anybody on the way can read the data.";
-  public static final String TIMEOUT = "How long Relais waits for an answer, 100 ms to 5 minutes.";
+      "Allows a connection to another machine without TLS. Anyone on the network path can then read the data.";
+  public static final String TIMEOUT = "How long Relais waits for a response, 100 ms to 5 minutes.";
 
-  public static final String USERNAME = "User at the server.";
+  public static final String USERNAME = "User name for logging in to the server.";
 
   /// Checks all keys. Another machine needs TLS or `insecure`.
   ///
@@ -43,7 +43,7 @@ public record ConnectionKeys(
       violations.require(
           insecure || !parsed.isExposed(),
           "url",
-          "leads to another machine without TLS; use %ss://, or set insecure: true"
+          "points to another machine without TLS; use %ss://, or set insecure: true"
               .formatted(parsed.scheme()),
           "insecure");
       violations.require(
@@ -79,7 +79,7 @@ public record ConnectionKeys(
     violations.require(
         username != null || !hasPassword(),
         "username",
-        "is missing; a password needs it",
+        "is missing; it is required when a password is set",
         "password");
   }
 

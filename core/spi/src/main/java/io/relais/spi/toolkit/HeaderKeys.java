@@ -20,7 +20,7 @@ public record HeaderKeys(
     violations.require(
         name.matches("[!#$%&'*+.^_`|~0-9A-Za-z-]+"),
         "name",
-        "is not the name of a header, like Authorization");
+        "is not a valid header name, like Authorization");
     violations.require(
         !name.matches("(?i)connection|content-length|expect|host|upgrade|transfer-encoding"),
         "name",
@@ -33,7 +33,7 @@ public record HeaderKeys(
     violations.require(
         value == null || value.matches("[\\t -~]*"),
         "value",
-        "contains characters that a header cannot have");
+        "contains characters that are not allowed in a header");
     violations.throwIfAny();
   }
 

@@ -15,7 +15,7 @@ public enum RecordFormat {
 
   /// The text for a key that chooses the format.
   public static final String MEANING =
-      "What the server gets: the `message` as JSON, each `point` as JSON, or only the `payload`.";
+      "What Relais sends to the server: the `message` as JSON, each `point` as JSON, or only the `payload`.";
 
   /// Does [Sink#write] with records of this format.
   public void write(

@@ -19,7 +19,7 @@ public record Secret(@Nullable String value, @Nullable Path file) {
   public String read() throws IOException {
     if (MISSING.equals(value)) {
       throw new IOException(
-          "The node lacks the key for a stored secret of this entry; enter it again");
+          "The node lacks the key for a stored secret of this entry; enter the secret again");
     }
     if (file == null) {
       return Objects.requireNonNullElse(value, "");

@@ -35,8 +35,8 @@ final class Fields {
     JsonNode field = object.get(name);
     return new InvalidItem(
         field == null
-            ? "%s%s is missing; it is %s".formatted(path, name, right)
-            : "%s%s is no such thing; it is %s".formatted(path, name, right));
+            ? "%s%s is missing; it must be %s".formatted(path, name, right)
+            : "%s%s is invalid; it must be %s".formatted(path, name, right));
   }
 
   boolean has(String name) {
@@ -77,7 +77,7 @@ final class Fields {
         || !field.isIntegralNumber()
         || !field.canConvertToLong()
         || field.longValue() < least) {
-      throw wrong(name, "a whole number from " + least);
+      throw wrong(name, "a whole number of at least " + least);
     }
     return field.longValue();
   }
@@ -171,7 +171,7 @@ final class Fields {
     for (String name : object.propertyNames()) {
       if (!asked.contains(name)) {
         throw new InvalidItem(
-            "%s%s is no field here; there are %s"
+            "%s%s is not a known field; valid fields here are %s"
                 .formatted(path, name, String.join(", ", asked.stream().sorted().toList())));
       }
     }

@@ -247,13 +247,13 @@ public final class ItemLine {
       parsed = JSON.readTree(line);
     } catch (JacksonException e) {
       throw new InvalidItem(
-          "column %d: %s; a line is one JSON object"
+          "column %d: %s; each line must be one JSON object"
               .formatted(
                   e.getLocation() == null ? 0 : e.getLocation().getColumnNr(),
                   firstLine(e.getOriginalMessage())));
     }
     if (!(parsed instanceof ObjectNode object)) {
-      throw new InvalidItem("a line is one JSON object with a type");
+      throw new InvalidItem("each line must be one JSON object with a type");
     }
     var from = new Fields(object, "");
     String type = from.text("type");
@@ -291,7 +291,7 @@ public final class ItemLine {
                   from.numberOr("incarnation", 0));
           default ->
               throw new InvalidItem(
-                  "the type is '%s'; it is one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, recorded, will-topic"
+                  "the type is '%s'; it must be one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, recorded, will-topic"
                       .formatted(type));
         };
     from.end();
@@ -317,17 +317,17 @@ public final class ItemLine {
     String username = from.text("username");
     String hash = from.text("passwordHash");
     if (username.isEmpty() || username.length() > 65_535) {
-      throw new InvalidItem("a username has 1 to 65535 bytes");
+      throw new InvalidItem("a username must have 1 to 65535 bytes");
     }
     if (!Passwords.looksLikeHash(hash)) {
       throw new InvalidItem(
-          "the passwordHash of '%s' does not begin with $argon2id$; 'relais passwd' makes such ones"
+          "the passwordHash of '%s' does not begin with $argon2id$; create a hash with 'relais passwd'"
               .formatted(username));
     }
     List<String> groups = from.texts("groups");
     String wrong = Groups.problem(groups);
     if (wrong != null) {
-      throw new InvalidItem("the list groups of '%s' %s".formatted(username, wrong));
+      throw new InvalidItem("the groups list of '%s' %s".formatted(username, wrong));
     }
     return new StoredItem.User(username, hash, groups);
   }
@@ -336,7 +336,7 @@ public final class ItemLine {
     String collection = from.text("collection");
     String id = from.text("id");
     if (collection.isEmpty() || id.isEmpty()) {
-      throw new InvalidItem("a document has a collection and an id");
+      throw new InvalidItem("a document must have a collection and an id");
     }
     return new StoredItem.Document(collection, id, from.text("content"));
   }
@@ -354,7 +354,7 @@ public final class ItemLine {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new InvalidItem("'%s' is no filter: %s".formatted(text, e.getMessage()));
+      throw new InvalidItem("'%s' is not a valid topic filter: %s".formatted(text, e.getMessage()));
     }
   }
 
@@ -442,7 +442,7 @@ public final class ItemLine {
     String topic = from.text("topic");
     String problem = Topics.problemWithName(topic);
     if (problem != null) {
-      throw new InvalidItem("'%s' is no topic: %s".formatted(topic, problem));
+      throw new InvalidItem("'%s' is not a valid topic: %s".formatted(topic, problem));
     }
     String payload = from.text("payload");
     String encoding = from.textOrNull("encoding");
@@ -451,7 +451,7 @@ public final class ItemLine {
           case "text" -> payload.getBytes(StandardCharsets.UTF_8);
           case "base64" -> base64(payload, "payload");
           default ->
-              throw new InvalidItem("encoding is '%s'; it is text or base64".formatted(encoding));
+              throw new InvalidItem("encoding is '%s'; it must be text or base64".formatted(encoding));
         };
     String properties = from.textOrNull("encodedProperties");
     return new Message(
@@ -472,7 +472,7 @@ public final class ItemLine {
       PacketDecoder.checkForwardable(encoded);
     } catch (MalformedPacket e) {
       throw new InvalidItem(
-          "encodedProperties: %s; it is the properties of a PUBLISH of MQTT 5.0, without their length"
+          "encodedProperties: %s; it must contain the properties of an MQTT 5.0 PUBLISH, without the length prefix"
               .formatted(e.getMessage()));
     }
     return encoded;
@@ -482,7 +482,7 @@ public final class ItemLine {
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new InvalidItem(name + " is no base64: " + e.getMessage());
+      throw new InvalidItem(name + " is not valid Base64: " + e.getMessage());
     }
   }
 }

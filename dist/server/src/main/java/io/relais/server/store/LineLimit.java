@@ -10,7 +10,7 @@ final class LineLimit extends Reader {
   static final class Exceeded extends IOException {
     private Exceeded(long charsMax) {
       super(
-          "it has more than %d characters; a line is one JSON object. If it really is that large, give Java more memory, like RELAIS_JVM_OPTIONS=-Xmx4g"
+          "it has more than %d characters; each line must be one JSON object. If it really is that large, give Java more memory, like RELAIS_JVM_OPTIONS=-Xmx4g"
               .formatted(charsMax));
     }
   }

@@ -222,7 +222,7 @@ public final class StoreFiles {
               }
             });
       } catch (StoreFailure e) {
-        throw new IOException(e.getMessage() + "; 'relais store check' tells more", e);
+        throw new IOException(e.getMessage() + "; run 'relais store check' for details", e);
       } catch (UncheckedIOException e) {
         throw new IOException(requireNonNull(e.getCause()).getMessage(), e);
       }
