@@ -69,12 +69,12 @@ public final class Reference {
         | `scope` | administrators, and API keys with the `configuration:write` scope |
         | `administrator` | administrators, and API keys with the `administrator` role and no scopes |
         | `file` | nobody: set it in the file, the environment or an option |
-        | `own endpoint` | callers of a dedicated API endpoint, which has its own scope |
+        | `own call` | callers of a dedicated API endpoint, which has its own scope |
 
         By default, the heap and direct memory sizes [depend on the machine](limits.md#memory). To change them, use JVM options:
         `RELAIS_JVM_OPTIONS="-Xmx4g -XX:MaxDirectMemorySize=2g"`.
 
-        ## Settings
+        ## Keys
 
         """);
     Schema.Section root = keys.root;
@@ -193,7 +193,7 @@ public final class Reference {
       return "";
     }
     return ConfigurationSchema.ownCall(key) != null
-        ? "own endpoint"
+        ? "own call"
         : Spelling.kebab(keys.key(key).orElseThrow().setBy());
   }
 
