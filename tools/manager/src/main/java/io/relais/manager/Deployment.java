@@ -240,7 +240,7 @@ final class Deployment {
       }
       fleet.undrain();
       steps.step(
-          fleet.all.size() == 1 ? "send a test message" : "send a test message over every pair",
+          fleet.all.size() == 1 ? "send a test message" : "send a test message between every pair of nodes",
           () -> {
             fleet.awaitReady(fleet.all);
             Probes.exchangeMessages(fleet.all, steps);

@@ -36,7 +36,7 @@ record Exposure(Group group, List<Opening> firewall) {
         });
     if (group.instances().stream().anyMatch(group::hasOwnListeners)) {
       lines.add(
-          "The listeners in your settings decide which ports serve devices, and whether with TLS.");
+          "The listeners in your settings determine which ports serve devices, and whether they use TLS.");
     }
     if (group.instances().stream().anyMatch(group::hasPlain)) {
       lines.add(

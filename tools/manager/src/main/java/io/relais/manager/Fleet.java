@@ -308,7 +308,7 @@ final class Fleet {
       if (all.size() > 1) {
         steps.step(
             one,
-            "send its clients to the others",
+            "move its clients to the other nodes",
             () -> {
               awaitReady(all);
               change("PUT", "/api/v1/nodes/" + one.name() + "/drain", null);
@@ -350,7 +350,7 @@ final class Fleet {
           one ->
               steps.step(
                   one,
-                  "go back to what it ran before",
+                  "roll back to the previous release",
                   () -> {
                     one.call("activate", one.seen().good());
                     await(

@@ -237,7 +237,7 @@ public final class ManagedGroup implements AutoCloseable {
       return OtherBroker.packageId(image);
     }
     if (group().provider() != Group.Provider.LOCAL) {
-      steps.dialog.tell("Packing this program ...");
+      steps.dialog.tell("Packaging this program ...");
     }
     return packages().addOwn(processor);
   }
@@ -267,7 +267,7 @@ public final class ManagedGroup implements AutoCloseable {
                 .formatted(one.name(), got, wanted, files.file()));
       }
     } else if (state.endsWith("held")) {
-      steps.step(one, "let Docker get security updates", install);
+      steps.step(one, "allow security updates for Docker", install);
     } else if (state.endsWith("stopped")) {
       steps.step(one, "start Docker", install);
     }

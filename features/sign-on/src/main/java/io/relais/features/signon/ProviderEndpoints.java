@@ -147,7 +147,7 @@ final class ProviderEndpoints {
   static String explain(String error) {
     return "The provider says %s; %s"
         .formatted(
-            error.matches("\\w{1,64}") ? error : "no",
+            error.matches("\\w{1,64}") ? error : "that the sign-in failed",
             switch (error) {
               case "invalid_client", "unauthorized_client" ->
                   "check admin.oidc.client-id and client-secret, and that the client may use the authorization code flow";

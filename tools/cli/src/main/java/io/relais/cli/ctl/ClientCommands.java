@@ -168,7 +168,7 @@ final class ClientCommands {
     @Command(
         name = "in-flight",
         mixinStandardHelpOptions = true,
-        description = "Lists messages that a client has received but not acknowledged.")
+        description = "Lists messages that were sent to a client and are not acknowledged yet.")
     int inFlight(
         @Mixin ApiOptions asked,
         @Mixin Limit limit,

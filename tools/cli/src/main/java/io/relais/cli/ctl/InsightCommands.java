@@ -228,7 +228,7 @@ final class InsightCommands {
   @Command(
       name = "alarms",
       mixinStandardHelpOptions = true,
-      description = "Lists active and past alarms.")
+      description = "Lists the active alarms.")
   static final class Alarms implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 

@@ -23,18 +23,18 @@ final class Phrases {
       leader | leader | líder
       follower | suiveur | seguidor
       learner | apprenti | aprendiz
-      Packing this program ... | Création du paquet ... | Creando el paquete ...
+      Packaging this program ... | Création du paquet ... | Creando el paquete ...
       Terraform will: | Le plan de Terraform : | El plan de Terraform:
       The whole plan is in %s | Le plan complet est dans %s | El plan completo está en %s
-      Your cloud charges for machines until you remove them or destroy the group. | Votre cloud facture les machines jusqu'à leur suppression. | Su nube cobra por las máquinas hasta que las elimine.
+      Your cloud provider charges for machines until you remove them or destroy the group. | Votre cloud facture les machines jusqu'à leur suppression. | Su nube cobra por las máquinas hasta que las elimine.
       Then the manager installs the broker on the new machines. | Le gestionnaire installe ensuite le broker sur les nouvelles machines. | Después, el gestor instala el bróker en las máquinas nuevas.
       Ports open to the whole internet: | Ports ouverts à tout Internet : | Puertos abiertos a todo Internet:
       Ports open to the whole internet, unless your module has a firewall: | Ports ouverts à tout Internet, sauf si votre module a un pare-feu : | Puertos abiertos a todo Internet, salvo que su módulo tenga un cortafuegos:
       Ports open to %s: | Ports ouverts à %s : | Puertos abiertos a %s:
-      The listeners in your settings decide which ports serve devices, and whether with TLS. | Vos réglages décident des ports pour les appareils, et de TLS. | Sus ajustes deciden los puertos para los dispositivos, y si usan TLS.
+      The listeners in your settings determine which ports serve devices, and whether they use TLS. | Vos réglages décident des ports pour les appareils, et de TLS. | Sus ajustes deciden los puertos para los dispositivos, y si usan TLS.
       Your module must create machines with Linux on %s. | Votre module doit créer des machines Linux sur %s. | Su módulo debe crear máquinas con Linux en %s.
       check the package and the settings | vérifier le paquet et les réglages | comprobar el paquete y los ajustes
-      let Docker get security updates | autoriser les mises à jour de sécurité de Docker | permitir las actualizaciones de seguridad de Docker
+      allow security updates for Docker | autoriser les mises à jour de sécurité de Docker | permitir las actualizaciones de seguridad de Docker
       check the machine | vérifier la machine | comprobar la máquina
       create the manager's API key | créer la clé d'API du gestionnaire | crear la clave de API del gestor
       create /%s | créer /%s | crear /%s
@@ -52,15 +52,15 @@ final class Phrases {
       wait until it has caught up | attendre qu'elle soit à jour | esperar a que se ponga al día
       send a test message | envoyer un message de test | enviar un mensaje de prueba
       send test messages | envoyer des messages de test | enviar mensajes de prueba
-      send a test message over every pair | tester chaque paire avec un message | probar cada par con un mensaje
+      send a test message between every pair of nodes | tester chaque paire avec un message | probar cada par con un mensaje
       connect to %s from here | se connecter à %s depuis ici | conectar con %s desde aquí
       connect to %s | se connecter à %s | conectar con %s
       join the cluster | rejoindre le cluster | unirse al clúster
       drain, and leave the cluster | évacuer les clients et quitter le cluster | trasladar los clientes y salir del clúster
       accept clients again | accepter de nouveau les clients | volver a aceptar clientes
-      send its clients to the others | envoyer ses clients aux autres | enviar sus clientes a las demás
+      move its clients to the other nodes | envoyer ses clients aux autres | enviar sus clientes a las demás
       back up the data to %s | sauvegarder les données dans %s | guardar una copia de los datos en %s
-      go back to what it ran before | revenir à l'état précédent | volver al estado anterior
+      roll back to the previous release | revenir à l'état précédent | volver al estado anterior
       stop, uninstall, and delete %s | arrêter, désinstaller et supprimer %s | detener, desinstalar y borrar %s
       delete the group's file, keys and backups | supprimer le fichier, les clés et les sauvegardes du groupe | borrar el archivo, las claves y las copias del grupo
       """;
