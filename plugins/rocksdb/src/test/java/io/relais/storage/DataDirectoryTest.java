@@ -122,11 +122,11 @@ class DataDirectoryTest {
       assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
           .isInstanceOf(IOException.class)
           .hasMessage(
-              "The data directory %s is in use by this process; give this node another one with"
-                  + " --set data=DIR",
+              "The data directory %s is in use by this process; give this node a different"
+                  + " directory with --set data=DIR",
               held.path());
       assertThatThrownBy(() -> DataDirectory.openExisting(folder, new RocksEngine()))
-          .hasMessageEndingWith("in use by this process; end it first");
+          .hasMessageEndingWith("in use by this process; stop it first");
     }
     DataDirectory.open(folder, new RocksEngine()).close();
   }
@@ -139,7 +139,7 @@ class DataDirectoryTest {
       assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
           .isInstanceOf(IOException.class)
           .hasMessageContaining(
-              "this version of Relais knows 'relais store format %d'", DataDirectory.FORMAT);
+              "this version of Relais supports 'relais store format %d'", DataDirectory.FORMAT);
       assertThat(folder.resolve("format")).hasContent(format);
     }
   }
@@ -150,13 +150,13 @@ class DataDirectoryTest {
     Files.writeString(folder.resolve("state/CURRENT"), "MANIFEST-1\n");
 
     assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
-        .hasMessageContaining("has a store but no file 'format'");
+        .hasMessageContaining("has a store but no 'format' file");
   }
 
   @Test
   void what_is_no_data_directory_is_said_and_not_made_one() throws IOException {
     assertThatThrownBy(() -> DataDirectory.openExisting(folder, new RocksEngine()))
-        .hasMessageStartingWith("There is no data of Relais in ");
+        .hasMessageStartingWith("There is no Relais data in ");
 
     try (var files = Files.list(folder)) {
       assertThat(files).isEmpty();
@@ -195,7 +195,7 @@ class DataDirectoryTest {
     Files.writeString(folder.resolve("mine"), "text");
 
     assertThatThrownBy(() -> StoreImport.into(folder, new RocksEngine()))
-        .hasMessageContaining("is not empty (mine is there)");
+        .hasMessageContaining("is not empty (it contains mine)");
     try (var files = Files.list(folder)) {
       assertThat(files).hasSize(1);
     }

@@ -60,7 +60,7 @@ class RelaisExtensionTest {
     void a_failure_says_why_nothing_came() {
       assertThatThrownBy(() -> relais.awaitMessage("home/#", SHORT_TIMEOUT))
           .isInstanceOf(AssertionError.class)
-          .hasMessage("No message to 'home/#' came within 200ms.\n  No client is connected.");
+          .hasMessage("No message to 'home/#' arrived within 200ms.\n  No client is connected.");
       try (Clients clients = clientsOf(relais.uri())) {
         clients
             .connected(MQTT_5, how -> how.id("lock"))
@@ -74,7 +74,7 @@ class RelaisExtensionTest {
 
         assertThatThrownBy(() -> relais.awaitMessage("home/#", SHORT_TIMEOUT))
             .hasMessageContainingAll(
-                "A message of 'lock' to 'home/door' was refused: rule 1 of 2 decides: {\"effect\":\"deny\"",
+                "A message from 'lock' to 'home/door' was refused: rule 1 of 2 decides: {\"effect\":\"deny\"",
                 "'lamp' has published to 'Home/lamp', which does not match.",
                 "'$bridge/x' was not allowed to connect: client IDs that begin with",
                 "'lamp' has subscribed to 'lamp/sett'.",
@@ -110,7 +110,7 @@ class RelaisExtensionTest {
         client.expectClosed();
         assertThat(relais.awaitMessage("status").text()).isEqualTo("gone");
         assertThatThrownBy(() -> relais.drop("lamp"))
-            .hasMessageContaining("'lamp' was connected, and has left");
+            .hasMessageContaining("'lamp' was connected, and has disconnected");
       }
     }
   }

@@ -18,7 +18,7 @@ class KafkaSettingsTest {
       value = {
         "url=kafka://h topic=t | without TLS",
         "url=kafkas://h | topic is missing",
-        "url=kafkas://h topic=a/b | is not the name of a topic in Kafka",
+        "url=kafkas://h topic=a/b | is not a valid Kafka topic name",
         "url=kafkas://h topic=t password=hunter2 | username is missing"
       })
   void a_mistake_in_a_sink_is_explained_without_secrets(String keys, String message) {

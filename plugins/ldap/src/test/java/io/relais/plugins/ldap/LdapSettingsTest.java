@@ -19,8 +19,8 @@ class LdapSettingsTest {
       value = {
         "url=ldap://db user-dn=uid=${username},dc=a | without TLS",
         "url=ldaps://db start-tls=true user-dn=uid=${username},dc=a | already uses TLS",
-        "url=ldaps://db user-dn=uid=ann,dc=a | is not like uid=",
-        "url=ldaps://db user-dn=uid=${username},dc=a filter=(ou=mqtt) | keys for a search",
+        "url=ldaps://db user-dn=uid=ann,dc=a | must look like uid=",
+        "url=ldaps://db user-dn=uid=${username},dc=a filter=(ou=mqtt) | search settings",
         "url=ldaps://db | is missing",
         "url=ldaps://db base-dn=dc=a | needs a service account",
         "url=ldaps://db base-dn=dc=a filter=(uid=${username}*) | the whole user name",

@@ -77,7 +77,7 @@ class ExpressionsTest {
   void a_failure_belongs_to_its_message(String expression) {
     assertThatThrownBy(() -> result(expression))
         .isInstanceOf(Unreadable.class)
-        .hasMessageStartingWith("The expression has failed");
+        .hasMessageStartingWith("The expression failed");
   }
 
   @Test

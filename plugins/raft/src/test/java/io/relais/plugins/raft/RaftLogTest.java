@@ -747,7 +747,7 @@ class RaftLogTest {
 
       assertThatThrownBy(() -> open("n4", List.of()))
           .isInstanceOf(LogFailure.class)
-          .hasMessageContaining(":" + taken.getLocalPort() + " for the log");
+          .hasMessageContaining(":" + taken.getLocalPort() + " for the cluster log");
     }
   }
 }

@@ -22,9 +22,9 @@ class SqlSettingsTest {
       delimiter = '|',
       value = {
         POSTGRES + "url=postgresql://h token=hunter2 | token",
-        POSTGRES + "url=postgresql://h/?socketFactory=x | url is not like",
-        POSTGRES + "url=postgresql://u:hunter2@h | url is not like",
-        POSTGRES + "url=postgresql://localhost,h | url is not like"
+        POSTGRES + "url=postgresql://h/?socketFactory=x | url must look like",
+        POSTGRES + "url=postgresql://u:hunter2@h | url must look like",
+        POSTGRES + "url=postgresql://localhost,h | url must look like"
       })
   void a_mistake_in_a_sink_is_explained_without_secrets(String keys, String message) {
     assertThatThrownBy(() -> sink(keys))
@@ -58,7 +58,7 @@ class SqlSettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "url=mysql://db/mqtt?allowLocalInfile=true username=u query=${username} | is not like postgresql://",
+        "url=mysql://db/mqtt?allowLocalInfile=true username=u query=${username} | must look like postgresql://",
         "url=mysql://u:p@db/mqtt username=u query=${username} | contains a user",
         "url=mysql://db/mqtt username=u query=${password} | unknown placeholder",
         "url=mysql://db/mqtt username=u query=SELECT | has no placeholder"

@@ -168,7 +168,9 @@ final class SimulatedCluster {
     history.note(node.name, "exits: " + message.split("\\. ", 2)[0]);
     if (!nodes.contains(node)) {
       requireCause(
-          message.contains("still runs at") || cause instanceof NodeRemoved || node.disk.isDamaged,
+          message.contains("is still running at")
+              || cause instanceof NodeRemoved
+              || node.disk.isDamaged,
           cause);
     } else if (node.name.equals(diverged)) {
       requireCause(message.contains("do not have"), cause);
