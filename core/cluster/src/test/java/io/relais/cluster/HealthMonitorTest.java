@@ -65,7 +65,7 @@ class HealthMonitorTest {
   @Test
   void a_clone_stops_and_never_starts_again() {
     assertThatThrownBy(() -> stepTwice("host:7881", null))
-        .hasMessageContaining("still runs at host:7881");
+        .hasMessageContaining("is still running at host:7881");
     assertThatThrownBy(() -> stored.check(settings)).hasMessageContaining("is a copy");
   }
 }

@@ -58,7 +58,7 @@ class PacketDecoderTest {
 
     assertThat(PacketDecoder.frameLength(MQTT_5, header, 0, 3, 131)).isEqualTo(131);
     assertThatThrownBy(() -> PacketDecoder.frameLength(MQTT_5, header, 0, 3, 130))
-        .hasMessage("A packet of 131 bytes is announced; the maximum is 130")
+        .hasMessage("The header declares a packet of 131 bytes; the maximum is 130")
         .asInstanceOf(InstanceOfAssertFactories.type(MalformedPacket.class))
         .returns(ReasonCode.PACKET_TOO_LARGE, MalformedPacket::reason);
   }
@@ -66,9 +66,9 @@ class PacketDecoderTest {
   @Test
   void wrong_flags_are_refused_by_the_first_byte_alone() {
     assertThatThrownBy(() -> PacketDecoder.frameLength(MQTT_5, hex("36"), 0, 1, 100))
-        .hasMessage("The QoS of PUBLISH is 3; it is 0, 1 or 2");
+        .hasMessage("The QoS of PUBLISH is 3; it must be 0, 1 or 2");
     assertThatThrownBy(() -> PacketDecoder.frameLength(MQTT_3_1_1, hex("80"), 0, 1, 100))
-        .hasMessage("The flags of SUBSCRIBE are 0x0; they are 0x2");
+        .hasMessage("The flags of SUBSCRIBE are 0x0; they must be 0x2");
   }
 
   @ParameterizedTest

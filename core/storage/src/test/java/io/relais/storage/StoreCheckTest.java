@@ -202,7 +202,7 @@ class StoreCheckTest {
     assertThat(report.damages()).hasSize(StoreCheck.DAMAGES_MAX);
     assertThat(report.damageCount()).isEqualTo(250);
     assertThat(report.damages().getFirst())
-        .isEqualTo(new StoreCheck.Damage("PUBREC 77:0", "its entry is not there"));
+        .isEqualTo(new StoreCheck.Damage("PUBREC 77:0", "its entry is missing"));
   }
 
   @ParameterizedTest

@@ -142,7 +142,7 @@ class ExtensionsTest {
 
     client.disconnect();
 
-    await().until(() -> broker.explain("secret").contains("has left"));
+    await().until(() -> broker.explain("secret").contains("has disconnected"));
     assertThat(broker.explain("secret"))
         .contains("was refused: the authorizer of the application does not allow this");
   }
@@ -246,7 +246,7 @@ class ExtensionsTest {
     Packet.Disconnect refused = writer.expect(Packet.Disconnect.class);
     assertThat(refused.reason()).isEqualTo(ReasonCode.SERVER_BUSY);
     assertThat(refused.properties().string(Property.REASON_STRING))
-        .isEqualTo("the plugin application fails");
+        .isEqualTo("the plugin application failed");
     reader.expectNothingFrom(running.connected("writer"));
   }
 

@@ -160,7 +160,7 @@ class RelaisTest {
     assertThat(Running.answerTo(client, "c,d", "x").reason().isError()).isFalse();
     assertThat(Running.answerTo(client, "b", "x").reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
     assertThatThrownBy(() -> builder.set("admin.password", "secret".toCharArray()))
-        .hasMessageStartingWith("admin.password is a char[]; give it a text");
+        .hasMessageStartingWith("admin.password is a char[]; use a string");
   }
 
   @Test

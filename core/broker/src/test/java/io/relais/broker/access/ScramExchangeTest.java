@@ -114,7 +114,7 @@ class ScramExchangeTest {
 
     assertThat(logIn("y,," + BARE, LAST)).contains("does not repeat");
     assertThat(logIn(FIRST, proved("c=biws,r=" + NONCE + "x"))).contains("does not repeat");
-    assertThat(logIn(FIRST, proved("c=biws,r=" + NONCE + ",m=x"))).contains("is not like");
+    assertThat(logIn(FIRST, proved("c=biws,r=" + NONCE + ",m=x"))).contains("is not of the form");
   }
 
   @ParameterizedTest
@@ -201,7 +201,7 @@ class ScramExchangeTest {
     state.apply(new Command.PutUser("damaged", "SCRAM-SHA-256$1"), 1);
 
     assertThat(logIn(FIRST.replace("user", "nobody"), LAST)).endsWith("unknown user");
-    assertThat(logIn(FIRST.replace("user", "argon"), LAST)).endsWith("with the option --scram");
+    assertThat(logIn(FIRST.replace("user", "argon"), LAST)).endsWith("with the --scram option");
     assertThat(logIn(FIRST.replace("user", "damaged"), LAST)).endsWith("wrong password");
   }
 

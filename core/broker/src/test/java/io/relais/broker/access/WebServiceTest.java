@@ -49,7 +49,7 @@ class WebServiceTest {
       Answer answer = Tokens.ask(source, "ann", "x");
 
       assertThat(answer.toString())
-          .contains("it did not answer like a web server")
+          .contains("it did not send a valid HTTP response")
           .doesNotContain("SSH")
           .doesNotContain("secret");
     }
@@ -66,7 +66,7 @@ class WebServiceTest {
 
       Answer answer = Tokens.ask(source, "ann", "x");
 
-      assertThat(answer.toString()).contains("it answered with status 307");
+      assertThat(answer.toString()).contains("it responded with status 307");
       assertThat(server.asked()).isEqualTo(1);
       assertThat(elsewhere.asked()).isZero();
     }

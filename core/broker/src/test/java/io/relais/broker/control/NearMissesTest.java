@@ -9,15 +9,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NearMissesTest {
   @ParameterizedTest
   @CsvSource({
-    "plant/Lyon/#, plant/lyon/valve, in upper and lower case",
+    "plant/Lyon/#, plant/lyon/valve, in letter case",
     "/plant/#, plant/a, by a slash",
     "plant/+, plant/a/, by a slash",
     "plant/a, plant//a, by a slash",
     "'plant/a ', plant/a, by a space or an invisible character",
     "plant/a, plant/\u200ba, by a space or an invisible character",
-    "Plant/a/, plant/a, in upper and lower case and by a slash",
-    "caf\u00e9, cafe\u0301, in how Unicode writes an accent",
-    "*/a/*, plant/a/b/c, because * is no wildcard in MQTT",
+    "Plant/a/, plant/a, in letter case and by a slash",
+    "caf\u00e9, cafe\u0301, in the Unicode encoding of an accent",
+    "*/a/*, plant/a/b/c, because * is not a wildcard in MQTT",
     "plant/#, plant/a,",
     "plant/b, plant/a,",
     "'#', $SYS/a,",

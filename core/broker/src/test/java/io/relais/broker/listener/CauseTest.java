@@ -32,8 +32,8 @@ class CauseTest {
   @CsvSource({
     "Client requested protocol TLSv1.1 is not enabled or supported in server context, TLS 1.1",
     "The client supported protocol versions [TLSv1.2] are not accepted by server preferences [TLS13], TLS 1.2",
-    "Received fatal alert: certificate_expired, of this listener for expired",
-    "error:10000415:SSL routines:OPENSSL_internal:SSLV3_ALERT_CERTIFICATE_EXPIRED, of this listener for expired",
+    "Received fatal alert: certificate_expired, this listener's certificate expired",
+    "error:10000415:SSL routines:OPENSSL_internal:SSLV3_ALERT_CERTIFICATE_EXPIRED, this listener's certificate expired",
     "PKIX path validation failed: Could not determine revocation status, no valid revocation list",
     "not an SSL/TLS record: secret, does not speak TLS",
     "something new about a secret, the TLS handshake failed"

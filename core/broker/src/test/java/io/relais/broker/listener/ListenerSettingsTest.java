@@ -35,7 +35,7 @@ class ListenerSettingsTest {
             List.of());
 
     refused(TCP.withTls(tls), "transport TCP takes no certificate");
-    refused(Options.of(Transport.TLS), "transport TLS needs a certificate and a key");
+    refused(Options.of(Transport.TLS), "transport TLS needs a certificate and a private key");
     refused(TCP.withProxies(true), "proxy-protocol without trusted-proxies refuses everyone");
     refused(TCP.withProxies(true, "here"), "'here' is not an address range");
     refused(TCP.withOrigins("here"), "allowed origin 'here'");

@@ -54,6 +54,6 @@ class OriginRuleTest {
   void what_is_no_origin_is_refused_in_settings(String text) {
     assertThatThrownBy(() -> OriginRule.of(List.of(text)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("'" + text + "' must be like https://host");
+        .hasMessageContaining("'" + text + "' must be of the form https://host");
   }
 }

@@ -133,7 +133,7 @@ class RevocationListsTest {
       assertThat(letsIn(trial, good)).isFalse();
       assertThat(warnings()).hasSize(1);
       assertThat(warnings().getFirst())
-          .contains(crl() + ": the list of CN=Tests expired at " + truncated(yesterday));
+          .contains(crl() + ": the revocation list from CN=Tests expired at " + truncated(yesterday));
       Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow, stolen)));
 
       await().atMost(10, SECONDS).until(() -> letsIn(trial, good));
@@ -205,7 +205,7 @@ class RevocationListsTest {
     Files.writeString(crl(), Authority.pem(good.certificate()));
     assertThatThrownBy(() -> serve(ClientCertificate.REQUIRED))
         .hasMessageContaining(crl() + ": ")
-        .hasMessageContaining("revoked certificates");
+        .hasMessageContaining("certificate revocation list");
     Files.writeString(crl(), "");
     assertThatThrownBy(() -> serve(ClientCertificate.REQUIRED)).hasMessageContaining(crl() + ": ");
   }

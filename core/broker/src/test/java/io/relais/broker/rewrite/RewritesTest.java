@@ -125,8 +125,8 @@ class RewritesTest {
         "a | (?=a) | x | not a valid regular expression",
         "a | (.*) | b/$2 | has 1 groups",
         "a | a | $SYS/x | begins with $",
-        "a | a | a/b+ | does not give a valid topic",
-        "a | a | a#/b | does not give a valid topic",
+        "a | a | a/b+ | does not produce a valid topic",
+        "a | a | a#/b | does not produce a valid topic",
       })
   void rules_that_cannot_be_are_refused_with_what_is_wrong(
       String source, String regex, String destination, @Nullable String why) {

@@ -83,6 +83,6 @@ class PermissionRequestsTest {
 
     assertThat(all).allMatch(CompletableFuture::isCompletedExceptionally);
     assertThat(requests.sent()).isOne();
-    assertThat(requests.problem()).isEqualTo("it has answered no request for 5000 ms");
+    assertThat(requests.problem()).isEqualTo("it has not responded to any request for 5000 ms");
   }
 }

@@ -71,7 +71,7 @@ class GuardedSinkTest {
 
     assertThatThrownBy(() -> sink.write(BATCH, (_, _) -> {}))
         .isInstanceOf(IOException.class)
-        .hasMessage("The plugin odd fails: write has thrown java.lang.StackOverflowError");
+        .hasMessage("The plugin odd failed: write threw java.lang.StackOverflowError");
     sink.maintain();
 
     assertThat(guard.failures()).isOne();
@@ -93,7 +93,7 @@ class GuardedSinkTest {
             Duration.ofSeconds(2));
 
     assertThatThrownBy(() -> sink.write(BATCH, (_, _) -> {}))
-        .hasMessage("The plugin odd fails: write did not answer within 2s");
+        .hasMessage("The plugin odd failed: write did not respond within 2s");
 
     await().untilTrue(ended);
     assertThat(guard.timeouts()).isOne();

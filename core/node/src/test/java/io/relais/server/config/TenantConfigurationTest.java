@@ -20,9 +20,9 @@ class TenantConfigurationTest {
   @CsvSource({
     "mount-point=acme/, would see within",
     "mount-point=acme/east/, would see within",
-    "mount-point=other, that end with /",
-    "users=ann, so has the tenant acme",
-    "groups=staff, so has the tenant acme",
+    "mount-point=other, ending in /",
+    "users=ann, which also belongs to the tenant acme",
+    "groups=staff, which also belongs to the tenant acme",
     "listeners=misspelled, the listeners are"
   })
   void what_would_let_tenants_meet_is_refused(String setting, String why) {

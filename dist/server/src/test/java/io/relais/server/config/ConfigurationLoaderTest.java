@@ -176,8 +176,8 @@ class ConfigurationLoaderTest {
             """);
 
     assertThat(problems(file))
-        .anyMatch(problem -> problem.contains("does not name this node, which is 'n3'"))
-        .anyMatch(problem -> problem.contains("store is memory, and a node of a cluster must keep"))
+        .anyMatch(problem -> problem.contains("does not include this node, which is 'n3'"))
+        .anyMatch(problem -> problem.contains("store is memory, but a cluster node must keep"))
         .anyMatch(
             problem -> problem.contains("limits.payload-bytes is 17MiB; the nodes of a cluster"));
     assertThat(problems(file("cluster: { members: { n1: \"10.0.0.7:7883\" } }")))
@@ -424,7 +424,7 @@ class ConfigurationLoaderTest {
 
     assertThat(problems)
         .containsExactly(
-            file + ":4:3: limits.payload-byte is not a key; did you mean limits.payload-bytes?",
+            file + ":4:3: limits.payload-byte is not a known setting; did you mean limits.payload-bytes?",
             file
                 + ":5:15: limits.queue-full is 'drop-newest'; choose one of drop-oldest, reject;"
                 + " did you mean drop-oldest?",
@@ -434,11 +434,11 @@ class ConfigurationLoaderTest {
                 + ":9:5: listeners.0.bind is '1883'; write HOST:PORT, like 127.0.0.1:1883 or"
                 + " [::1]:1883",
             file
-                + ":11:5: listeners.1.path works only with the transports websocket and"
-                + " secure-websocket; this one is tcp",
-            file + ":12:1: queus is not a key; did you mean queues?",
-            file + ":13:1: payload-bytes is not a key; did you mean limits.payload-bytes?",
-            "--set stor is not a key; did you mean store?");
+                + ":11:5: listeners.1.path works only with the websocket and"
+                + " secure-websocket transports; this listener uses tcp",
+            file + ":12:1: queus is not a known setting; did you mean queues?",
+            file + ":13:1: payload-bytes is not a known setting; did you mean limits.payload-bytes?",
+            "--set stor is not a known setting; did you mean store?");
   }
 
   @Test
@@ -495,7 +495,7 @@ class ConfigurationLoaderTest {
             problems(
                 new Sources(null, Map.of(), List.of(), List.of("listeners.7.bind=127.0.0.1:1"))))
         .containsExactly(
-            "--set listeners.7.bind: listeners is a list of 2; after it comes an index from 0 to 2,"
+            "--set listeners.7.bind: listeners is a list of length 2; it must be followed by an index from 0 to 2,"
                 + " not '7'");
   }
 
@@ -589,16 +589,16 @@ class ConfigurationLoaderTest {
 
     assertThat(problems(new Sources(null, misspelt, List.of(), List.of())))
         .containsExactlyInAnyOrder(
-            "environment RELAIS_LIMITS_PAYLOAD_BYTE: does not match any key; did you mean"
+            "environment RELAIS_LIMITS_PAYLOAD_BYTE: does not match any setting; did you mean"
                 + " RELAIS_LIMITS_PAYLOAD_BYTES?",
-            "environment RELAIS_QUEUES_JOBS: belongs to a part that this version of Relais"
+            "environment RELAIS_QUEUES_JOBS: belongs to a feature that this version of Relais"
                 + " does not have; unset it");
     assertThat(
             ConfigurationLoader.load(
                     new Sources(null, Map.of("RELAIS_LIMIT_QUEUE_FULL", "x"), List.of(), List.of()))
                 .warnings())
         .containsExactly(
-            "environment RELAIS_LIMIT_QUEUE_FULL does not match any key and is ignored; did you"
+            "environment RELAIS_LIMIT_QUEUE_FULL does not match any setting and is ignored; did you"
                 + " mean RELAIS_LIMITS_QUEUE_FULL?");
   }
 
@@ -617,11 +617,11 @@ class ConfigurationLoaderTest {
 
     assertThat(problems(file))
         .containsExactly(
-            file + ":1:7: node is the text 'n1'; expected is a section with keys like id",
-            file + ":2:8: store is a list; expected is a single value",
+            file + ":1:7: node is the string 'n1'; expected a section with settings like id",
+            file + ":2:8: store is a list; expected a single value",
             file + ":3:12: listeners must be a list: begin each entry with \"- \"",
-            file + ":4:6: data has no value; expected is a single value",
-            file + ":6:14: log.level is a section; expected is a single value");
+            file + ":4:6: data has no value; expected a single value",
+            file + ":6:14: log.level is a section; expected a single value");
   }
 
   @Test
@@ -641,10 +641,10 @@ class ConfigurationLoaderTest {
     assertThat(problems(file))
         .containsExactly(
             file
-                + ":1:31: limits.queue-bytes is 1MiB, which is less than one payload of"
+                + ":1:31: limits.queue-bytes is 1MiB, which is less than"
                 + " limits.payload-bytes (2MiB)",
             file
-                + ":3:28: listeners.0.transport is tls, which needs the section tls with"
+                + ":3:28: listeners.0.transport is tls, which needs a tls section with"
                 + " certificate and key, or with acme: true",
             file
                 + ":6:69: listeners.1.tls.ca is "
@@ -652,8 +652,8 @@ class ConfigurationLoaderTest {
                 + ", which does not exist",
             file + ":6:82: listeners.1.tls.versions is [1.1]; use 1.2 or 1.3, each once",
             file
-                + ":7:25: listeners.2.tls works only with the transports tls and secure-websocket;"
-                + " this one is tcp");
+                + ":7:25: listeners.2.tls works only with the tls and secure-websocket transports;"
+                + " this listener uses tcp");
   }
 
   @Test
@@ -686,11 +686,11 @@ class ConfigurationLoaderTest {
         .first()
         .asString()
         .startsWith(file + ":2:")
-        .contains("is not YAML");
+        .contains("is not valid YAML");
     assertThat(problems(file("node:\n\tid: n1\n")))
         .first()
         .asString()
-        .contains(":2:1: is not YAML: this line contains a tab; indent with spaces");
+        .contains(":2:1: is not valid YAML: this line contains a tab; indent with spaces");
     assertThat(problems(file("store: disk\nstore: memory\n")))
         .first()
         .asString()
@@ -699,7 +699,7 @@ class ConfigurationLoaderTest {
         .first()
         .asString()
         .contains("aliases are not supported");
-    assertThat(problems(file("- a\n"))).first().asString().contains("is not a list of keys");
+    assertThat(problems(file("- a\n"))).first().asString().contains("is not a mapping of settings");
     assertThat(problems(file("store: disk\n---\nstore: disk\n")))
         .first()
         .asString()
@@ -719,8 +719,8 @@ class ConfigurationLoaderTest {
                     null, Map.of(), List.of(), List.of("limits", "limits=1", "store.kind=disk"))))
         .containsExactly(
             "--set limits: needs KEY=VALUE, like --set limits.payload-bytes=2MiB",
-            "--set limits is a section; set one of its keys, like limits.payload-bytes",
-            "--set store.kind: store has no keys below it; set store itself");
+            "--set limits is a section; specify one of its settings, like limits.payload-bytes",
+            "--set store.kind: store has no nested settings; set store itself");
   }
 
   private Loaded load(Path file) {
@@ -755,10 +755,10 @@ class ConfigurationLoaderTest {
                 + " choose one of received, persisted, replicated",
             file
                 + ":6:8: mqtt.acknowledge-topics.0.filter is 'a/#/b':"
-                + " '#' is the last level of a filter, but levels follow the one at index 2",
+                + " '#' must be the last level of a filter, but more levels follow the '#' at index 2",
             file
                 + ":7:8: mqtt.acknowledge-topics.1.filter is '$share/g/a';"
-                + " leave out the first part, because Relais compares the filter with final topics",
+                + " leave out the prefix, because Relais compares the filter with final topics",
             file + ":8:7: mqtt.acknowledge-topics.2.level is missing",
             file
                 + ":9:28: mqtt.acknowledge-topics.3.level is 'none';"
@@ -827,7 +827,7 @@ class ConfigurationLoaderTest {
 
     assertThat(problems(none))
         .hasSize(2)
-        .anyMatch(it -> it.contains("authentication.jwt.public-key is missing; set this"))
+        .anyMatch(it -> it.contains("authentication.jwt.public-key is missing; set public-key"))
         .anyMatch(it -> it.contains("authentication.http.url uses http to another machine"));
     assertThat(problems(both))
         .hasSize(4)
@@ -873,7 +873,7 @@ class ConfigurationLoaderTest {
                         rule + "filter=#",
                         rule + "client-id=*:%u",
                         rule + "retain=only"))))
-        .anyMatch(one -> one.contains("filter is '#': cannot be used in a rule about connecting"))
+        .anyMatch(one -> one.contains("filter is '#': cannot be used in a connect rule"))
         .anyMatch(one -> one.contains("client-id is '*:%u': '*' can only be at the end"))
         .anyMatch(one -> one.contains("retain applies to messages"));
     assertThat(problems(setting(List.of(rule + "effect=allow"))))
@@ -993,7 +993,7 @@ class ConfigurationLoaderTest {
         .contains("webhooks.0.url uses http to another machine")
         .contains("webhooks.1.name is 'b b'")
         .contains("webhooks.1.events contains 'client.gone'")
-        .contains("webhooks.2.topics needs the event message.published");
+        .contains("webhooks.2.topics needs the message.published event");
     Path together =
         file(
             """

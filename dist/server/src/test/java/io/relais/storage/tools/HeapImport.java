@@ -25,7 +25,7 @@ public final class HeapImport {
     writer.finish();
     StoreCheck.Report report = StoreCheck.check(tables);
     if (!report.isSound()) {
-      throw new InvalidItem("the items do not go together: " + report.damages().getFirst());
+      throw new InvalidItem("the items are inconsistent: " + report.damages().getFirst());
     }
     List<StoredItem> items = new ArrayList<>();
     StoreReader.read(tables, items::add);

@@ -229,7 +229,7 @@ class AcmeCertificateTest {
     AcmeCertificate node = start(store);
 
     pass(35 * 6, SECOND.multipliedBy(10), node);
-    assertThat(node.problem()).contains("has been working on the order");
+    assertThat(node.problem()).contains("has been processing the order");
     pass(70 * 6, SECOND.multipliedBy(10), node);
 
     assertThat(node.status().expiresAt()).isNotNull();

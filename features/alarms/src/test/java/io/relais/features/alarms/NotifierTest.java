@@ -256,7 +256,7 @@ class NotifierTest implements ValueConditions {
       assertThat(sent.getLast()).startsWith(TOLD);
       pass(seconds);
     }
-    assertThat(sent).hasSizeLessThan(15).last().asString().contains("keeps returning");
+    assertThat(sent).hasSizeLessThan(15).last().asString().contains("keeps recurring");
 
     notifier = start(store);
     pass(1_800);

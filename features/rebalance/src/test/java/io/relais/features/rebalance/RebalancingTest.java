@@ -75,7 +75,7 @@ class RebalancingTest implements Rebalancing.Cluster {
     assertThat(result.sent()).isEqualTo(3);
     assertThat(result.lost()).isEqualTo(3);
     assertThat(result.problem())
-        .startsWith("3 of 3 moved clients have not connected again (n0-0, n0-1, n0-2)");
+        .startsWith("3 of 3 moved clients have not reconnected (n0-0, n0-1, n0-2)");
     assertThat(second).isEqualTo(31);
   }
 

@@ -187,7 +187,7 @@ class OidcProviderTest {
     assertThat(sent("/me").authorization()).isEqualTo("Bearer a");
 
     answers.put("/me", Map.of("sub", "18", "groups", "admins"));
-    fails(() -> signIn("{'groups': null}"), 401, "another person");
+    fails(() -> signIn("{'groups': null}"), 401, "a different user");
   }
 
   @Test
@@ -216,7 +216,7 @@ class OidcProviderTest {
   @Test
   void a_server_that_is_no_provider_or_another_one_is_named() {
     metadata.put("issuer", "https://other.example.com");
-    fails(() -> provider.start(false), 503, "calls itself https://other.example.com");
+    fails(() -> provider.start(false), 503, "reports its issuer as https://other.example.com");
 
     answers.remove(DISCOVERY);
     fails(() -> provider.start(false), 503, "(status 502); check admin.oidc.issuer");

@@ -68,7 +68,7 @@ class SignOnSessionsTest {
   @Test
   void a_person_without_a_role_is_told_why() {
     assertThatThrownBy(() -> signIn("ann", List.of()))
-        .hasMessageContaining("names no group in the claim 'groups'");
+        .hasMessageContaining("lists no group in the claim 'groups'");
     assertThatThrownBy(() -> signIn("ann", "guests"))
         .hasMessageContaining("none of the groups guests");
     assertThat(store.texts("sso-sessions")).isEmpty();

@@ -71,7 +71,7 @@ class FilePointsTest {
     assertThatThrownBy(() -> cyrillic.check(_ -> {})).hasMessageContaining("CSV in UTF-8");
 
     FilePoints cut = open(Arrays.copyOf(savings("time,t\n2026-03-01,1").getLast(), 20), "");
-    assertThatThrownBy(() -> cut.check(_ -> {})).hasMessageContaining("cut short");
+    assertThatThrownBy(() -> cut.check(_ -> {})).hasMessageContaining("truncated");
   }
 
   private static List<byte[]> savings(String text) throws IOException {

@@ -23,7 +23,7 @@ class RuleNoticesTest {
       quoteCharacter = '`',
       textBlock =
           """
-      'fields': [{'from': 't'}] | {'other': 1}                                  | no-point    | Check its fields
+      'fields': [{'from': 't'}] | {'other': 1}                                  | no-point    | Check the rule's fields
       'readings': 'r'           | {'r': []}                                     | no-point    | readings
       'ignore': ['q=0']         | {'a': {'v': 0, 'q': 0}}                       | bad-quality | "a" is bad
       'ignore': []              | {'n': 1, 'a': [[[[[[[[1]]]]]]]]}              | too-large   | computed field
