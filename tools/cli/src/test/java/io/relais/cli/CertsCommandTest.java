@@ -64,7 +64,7 @@ class CertsCommandTest {
         Ran.relais("certs", "--cluster", "n1", "--dir", folder.toString(), "--drop-old-authority");
 
     assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err()).contains("only one authority", "--new-authority");
+    assertThat(ran.err()).contains("only one CA", "--new-authority");
   }
 
   @Test

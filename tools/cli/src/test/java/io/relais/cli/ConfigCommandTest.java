@@ -51,7 +51,7 @@ class ConfigCommandTest {
 
     assertThat(Ran.relais("config", "check", "-c", yaml).code()).isEqualTo(2);
     assertThat(Ran.relais("config", "check", "--without-files", "-c", yaml).out())
-        .contains("OK. The files");
+        .contains("OK. Referenced files");
     assertThat(
             Ran.relais(
                     "config", "check", "--without-files", "-c", yaml, "--set", "limits.sesions=1")

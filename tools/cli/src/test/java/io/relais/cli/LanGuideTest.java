@@ -16,7 +16,7 @@ class LanGuideTest {
     assertThat(urls("10.0.0.2", HOME)).isEqualTo("http://10.0.0.2:80/");
     assertThat(urls("127.0.0.1", HOME))
         .contains("127.0.0.1:80", "'admin.bind' overrides --lan", "config unset admin.bind");
-    assertThat(urls("0.0.0.0")).contains("127.0.0.1:80", "no network");
+    assertThat(urls("0.0.0.0")).contains("127.0.0.1:80", "no IPv4 network");
   }
 
   private static String urls(String bind, InetAddress... own) {

@@ -107,7 +107,7 @@ class MainTest {
         .contains("OK. This checked the defaults; use -c FILE");
     assertThat(wrong.code()).isEqualTo(2);
     assertThat(wrong.err())
-        .contains(file + ":1:1: stor is not a key; did you mean store?")
+        .contains(file + ":1:1: stor is not a known setting; did you mean store?")
         .contains(file + ":2:14: log.level is 'loud'")
         .contains("2 mistakes");
   }

@@ -120,26 +120,26 @@ class StoreCommandTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "1 | {} | type is missing; it is a string",
+        "1 | {} | type is missing; it must be a string",
         "1 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"$argon2id$\"} | the header"
             + " must come first",
-        "1 | {\"type\":\"header\",\"format\":4} | the format is 4, this version of Relais reads [1, 5, 6, 7, 8]",
+        "1 | {\"type\":\"header\",\"format\":4} | the format is 4, but this version of Relais reads [1, 5, 6, 7, 8]",
         "3 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"plain\"} | does not begin"
             + " with $argon2id$",
         "3 | {\"type\":\"user\",\"username\":\"a\",\"hash\":\"x\"} | passwordHash is missing",
-        "3 | {\"type\":\"user | a line is one JSON object",
-        "3 | {\"type\":\"usr\"} | the type is 'usr'; it is one of header, node, user",
-        "3 | {\"type\":\"node\",\"node\":\"n\",\"incarnation\":3} | node 'n' comes a second time",
-        "3 | {\"type\":\"node\",\"node\":\"m\",\"incarnation\":3,\"x\":1} | x is no field here;"
-            + " there are incarnation, node, type",
+        "3 | {\"type\":\"user | each line must be one JSON object",
+        "3 | {\"type\":\"usr\"} | the type is 'usr'; it must be one of header, node, user",
+        "3 | {\"type\":\"node\",\"node\":\"n\",\"incarnation\":3} | node 'n' appears more than once",
+        "3 | {\"type\":\"node\",\"node\":\"m\",\"incarnation\":3,\"x\":1} | x is not a known"
+            + " field; valid fields here are incarnation, node, type",
         "6 | {\"type\":\"entry\",\"queue\":6,\"sequence\":2,\"qos\":1,\"message\":4} | entries"
-            + " follow the session or group with their queue, and here that is 1",
-        "6 | {\"type\":\"entry\",\"queue\":1,\"sequence\":2,\"qos\":1,\"message\":5} | message 5 is"
-            + " referred to; it must come before",
-        "6 | {\"type\":\"entry\",\"queue\":1,\"sequence\":9,\"qos\":1,\"message\":4} | here it is"
-            + " from 0 to below next of the queue, 7",
-        "6 | {\"type\":\"entry\",\"queue\":1,\"sequence\":2,\"qos\":0,\"message\":4} | qos is no"
-            + " such thing; it is a whole number from 1 to 2",
+            + " must follow the session or group that owns their queue, but the current queue is 1",
+        "6 | {\"type\":\"entry\",\"queue\":1,\"sequence\":2,\"qos\":1,\"message\":5} | message 5"
+            + " must be defined before it is referenced",
+        "6 | {\"type\":\"entry\",\"queue\":1,\"sequence\":9,\"qos\":1,\"message\":4} | but must be"
+            + " at least 0 and less than the queue's next, 7",
+        "6 | {\"type\":\"entry\",\"queue\":1,\"sequence\":2,\"qos\":0,\"message\":4} | qos is"
+            + " invalid; it must be a whole number from 1 to 2",
       })
   void a_wrong_line_is_named_with_what_would_be_right_and_nothing_is_left(
       int number, String line, String why) throws IOException {
@@ -177,9 +177,9 @@ class StoreCommandTest {
     Ran both = store("check", "--set", "store=disk");
 
     assertThat(missing.code()).isEqualTo(1);
-    assertThat(missing.err()).contains("There is no data of Relais in " + data);
+    assertThat(missing.err()).contains("There is no Relais data in " + data);
     assertThat(again.code()).isEqualTo(1);
-    assertThat(again.err()).contains("is not empty").contains("needs one that is empty or missing");
+    assertThat(again.err()).contains("is not empty").contains("needs a new or empty directory");
     assertThat(both.code()).isEqualTo(2);
     assertThat(Ran.relais("store").code()).isEqualTo(2);
     assertThat(Ran.relais("store", "check", "--set", "data=" + data).code()).isZero();

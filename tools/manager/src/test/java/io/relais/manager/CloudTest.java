@@ -50,7 +50,7 @@ class CloudTest {
             "unless your module has a firewall",
             "7883 (cluster, TLS)",
             "Linux on amd64",
-            "Your cloud charges",
+            "Your cloud provider charges",
             "terraform apply",
             "lyon-2: wait for the machine",
             "lyon-2: install Docker");
@@ -142,7 +142,7 @@ class CloudTest {
     String said = user.runs(ManagedGroup::apply);
 
     assertThat(said)
-        .contains("lyon-2 gets a new machine. It copies the data from the others.")
+        .contains("lyon-2 gets a new machine. It will copy the data from the other instances.")
         .doesNotContain("lyon-1: start", "lyon-1: wait for the machine");
     assertThat(user.host("machine-4").hasJoined).isTrue();
   }
@@ -154,7 +154,7 @@ class CloudTest {
 
     String said = user.runs(ManagedGroup::apply);
 
-    assertThat(said).contains("lyon-1 gets a new machine. The data of the old one is lost");
+    assertThat(said).contains("lyon-1 gets a new machine. The data on the old machine is lost");
     assertThat(user.host("machine-2").isRunning()).isTrue();
   }
 

@@ -52,7 +52,7 @@ class InstallationTest {
     String said = user.runs(user.upgrade("1.0"));
 
     assertThat(said)
-        .containsSubsequence("wait for the cluster", "over every pair")
+        .containsSubsequence("wait for the cluster", "between every pair of nodes")
         .doesNotContain("join", "back up", "warning");
     assertThat(user.nodes.members.values()).containsExactly("a:7883", "b:7883", "c:7883");
     assertThat(user.surroundings.hosts())
@@ -164,7 +164,7 @@ class InstallationTest {
 
     String said = user.fails(user.upgrade("1.0"));
 
-    assertThat(said).endsWith("lyon-2 does not start. Its log ends with:\n  relais: cannot start");
+    assertThat(said).endsWith("lyon-2 failed to start. Its log ends with:\n  relais: cannot start");
     assertThat(user.states()).containsExactly("starting", "failed");
   }
 
@@ -223,7 +223,8 @@ class InstallationTest {
     user.nodes.password = "a password of my own";
     user.runs(ManagedGroup::apply);
     user.nodes.keys.clear();
-    assertThat(user.status().getFirst().problem()).contains("its API refuses the manager");
+    assertThat(user.status().getFirst().problem())
+        .contains("its API rejected the manager's request");
     assertThat(user.fails(ManagedGroup::apply)).contains("set RELAIS_PASSWORD");
 
     user.adminPassword = "a password of my own";
@@ -260,7 +261,7 @@ class InstallationTest {
     user.edits(text -> text.replace("instances:", "instances: ["));
 
     String said = user.fails(ManagedGroup::apply);
-    Path copy = Path.of(said.replaceFirst("(?s).*last one that worked: ", ""));
+    Path copy = Path.of(said.replaceFirst("(?s).*last working version: ", ""));
     Files.copy(copy, user.files.file(), StandardCopyOption.REPLACE_EXISTING);
 
     assertThat(user.runs(ManagedGroup::apply)).doesNotContain("start");
@@ -311,7 +312,7 @@ class InstallationTest {
 
     assertThat(said)
         .contains(
-            "lyon-1: let Docker get security updates",
+            "lyon-1: allow security updates for Docker",
             "lyon-2 got Docker 20.10, because apt does not offer 19.3.1");
   }
 

@@ -55,7 +55,7 @@ class MembersTest {
 
     String said = user.fails(User.add("b"));
 
-    assertThat(said).contains("lyon-2 does not start").doesNotContain("lyon-1: start");
+    assertThat(said).contains("lyon-2 failed to start").doesNotContain("lyon-1: start");
     assertThat(user.fails(remove("lyon-1", false))).contains("Only lyon-1 has the data");
     user.runs(remove("lyon-2", false));
     assertThat(user.states()).containsExactly("running");
@@ -70,7 +70,7 @@ class MembersTest {
     String said = user.fails(User.add("b"));
 
     assertThat(said)
-        .contains("lyon-1: connect to lyon-2", "Check that the instances reach each other");
+        .contains("lyon-1: connect to lyon-2", "Check that the instances can reach each other");
     assertThat(user.host("a").starts).isEqualTo(1);
   }
 
@@ -143,7 +143,7 @@ class MembersTest {
 
     String said = user.runs(remove("lyon-3", true));
 
-    assertThat(said).contains("warning: lyon-3 stays as it is");
+    assertThat(said).contains("warning: lyon-3 was left unchanged");
     assertThat(user.nodes.members).containsOnlyKeys("lyon-1", "lyon-2");
     assertThat(user.names()).containsExactly("lyon-1", "lyon-2");
   }
@@ -155,7 +155,7 @@ class MembersTest {
 
     String said = user.fails(remove("lyon-2", true));
 
-    assertThat(said).contains("More than half of them must run");
+    assertThat(said).contains("More than half of them must be running");
     assertThat(user.host("b").hasData).isTrue();
   }
 

@@ -52,7 +52,7 @@ class OperationTest {
 
     String said = user.runs(restarts ? group -> group.restart(one) : group -> group.start(one));
 
-    assertThat(said).contains("when more than half of its instances run");
+    assertThat(said).contains("when more than half of its instances are running");
     assertThat(user.states()).containsExactly("no-quorum", "stopped", "stopped");
   }
 
@@ -64,7 +64,7 @@ class OperationTest {
 
     String said = user.runs(group -> group.start(List.of("lyon-1")));
 
-    assertThat(said).contains("warning: lyon-3 stays as it is");
+    assertThat(said).contains("warning: lyon-3 was left unchanged");
     assertThat(user.states()).containsExactly("running", "running", "unreachable");
   }
 
@@ -109,14 +109,14 @@ class OperationTest {
         .containsExactlyInAnyOrder("lyon-1 | Relais is ready", "lyon-2 | Relais is ready");
     assertThat(said)
         .contains("lyon-1 | root: id -un")
-        .endsWith("\nlyon-2: the command ended with exit code 7");
+        .endsWith("\nlyon-2: the command failed with exit code 7");
   }
 
   @Test
   void a_group_is_not_created_twice() throws IOException {
     user.creates("a");
 
-    assertThatThrownBy(() -> user.creates("b")).hasMessageContaining("exists already");
+    assertThatThrownBy(() -> user.creates("b")).hasMessageContaining("already exists");
 
     assertThat(user.files.read().instances().getFirst().address()).isEqualTo("a");
   }

@@ -35,7 +35,7 @@ class ScalewayTest {
 
   @Test
   void no_machine_is_created_without_a_package() throws IOException {
-    refuses(ManagedGroup::apply, "give one with --package");
+    refuses(ManagedGroup::apply, "specify one with --package");
 
     user.edits(text -> text + "package: 1.0-abc\n");
     refuses(ManagedGroup::apply, "the package 1.0-abc is no longer in");
@@ -46,7 +46,7 @@ class ScalewayTest {
   void no_machine_is_created_for_a_package_of_another_processor(String type) throws IOException {
     user.edits(text -> text + "terraform: {variables: {type: " + type + "}}\n");
 
-    refuses(user.upgrade("1.0"), "is for amd64, but a machine of the type " + type + " has arm64");
+    refuses(user.upgrade("1.0"), "is for amd64, but machine type " + type + " is arm64");
   }
 
   @Test
@@ -75,7 +75,7 @@ class ScalewayTest {
     Path image = user.folder.resolve("image.tar");
     Programs.run(Installation.SHORT, "tar", "-cf", "" + image, "-C", "" + parts, ".").orFail();
 
-    refuses(group -> group.upgrade(image), "is for arm64, but a machine of the type PLAY2-PICO");
+    refuses(group -> group.upgrade(image), "is for arm64, but machine type PLAY2-PICO");
   }
 
   @Test
@@ -126,7 +126,8 @@ class ScalewayTest {
     user.runs(user.upgrade("1.0"));
     Files.delete(user.files.devicesAuthority());
 
-    assertThat(user.fails(ManagedGroup::apply)).contains("devices trust no other; copy it back");
+    assertThat(user.fails(ManagedGroup::apply))
+        .contains("devices trust no other CA; restore the file");
   }
 
   @Test

@@ -30,14 +30,14 @@ class UpgradeTest {
         .containsSubsequence(
             "install Relais 2.0",
             "back up the data",
-            "over every pair",
-            "lyon-1: send its clients",
+            "between every pair of nodes",
+            "lyon-1: move its clients",
             "lyon-1: restart with Relais 2.0",
             "lyon-1: wait until it has caught up",
             "lyon-1: send test messages",
-            "lyon-3: send its clients",
+            "lyon-3: move its clients",
             "lyon-3: send test messages",
-            "lyon-2: send its clients")
+            "lyon-2: move its clients")
         .doesNotContain("warning", "FAILED");
     assertThat(user.nodes.restartedWithClients).isEmpty();
     assertThat(user.versions()).containsExactly("2.0", "2.0", "2.0");
@@ -92,7 +92,7 @@ class UpgradeTest {
     String said = user.fails(user.upgrade("2.0"));
 
     assertThat(said)
-        .contains("no message came from", "lyon-1 to lyon-2", "running again on lyon-2");
+        .contains("no message was delivered from", "lyon-1 to lyon-2", "running again on lyon-2");
     assertThat(user.versions()).containsOnly("1.0");
   }
 
@@ -113,7 +113,7 @@ class UpgradeTest {
         "back up",
         "lyon-2: restart",
         "lyon-2: send test",
-        "lyon-1: send its",
+        "lyon-1: move its",
         "lyon-1: wait"
       })
   void an_interrupted_upgrade_is_continued_without_a_second_restart(String step)
@@ -163,7 +163,7 @@ class UpgradeTest {
     String said = user.fails(user.upgrade("2.0"));
 
     assertThat(said)
-        .contains("lyon-1 does not start", "The way back has failed too")
+        .contains("lyon-1 failed to start", "The rollback also failed")
         .doesNotContain("running again");
   }
 

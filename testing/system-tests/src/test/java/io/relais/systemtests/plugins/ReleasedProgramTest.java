@@ -65,7 +65,7 @@ class ReleasedProgramTest {
         }
         assertThat(api.post("/api/v1/explain/publish", json("{'topic': 'closed'}")).body())
             .containsSubsequence(
-                "rule 2 of 2 decides", "the policy of the application does not allow this");
+                "rule 2 of 2 decides", "the application's policy does not allow this");
         await()
             .untilAsserted(
                 () ->

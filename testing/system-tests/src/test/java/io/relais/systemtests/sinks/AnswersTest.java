@@ -136,7 +136,7 @@ class AnswersTest {
       status.set(code);
       assertThatThrownBy(() -> sink.write("plant", Writing.numbered("a", 10)))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("answered " + code + ": not with (secret)");
+          .hasMessageContaining("responded with " + code + ": not with (secret)");
     }
 
     assertThat(sink.rejected).isZero();
@@ -248,7 +248,7 @@ class AnswersTest {
         });
 
     assertThatThrownBy(destination("http", server.getAddress().getPort(), Writing.TIMEOUT)::test)
-        .hasMessageContaining("answered 500");
+        .hasMessageContaining("responded with 500");
   }
 
   @ParameterizedTest
@@ -259,7 +259,7 @@ class AnswersTest {
 
       assertThatThrownBy(destination::test)
           .isInstanceOf(IOException.class)
-          .hasMessageFindingMatch("did not answer within 200 ms|timed out");
+          .hasMessageFindingMatch("did not respond within 200 ms|timed out");
     }
   }
 

@@ -178,7 +178,7 @@ class PostgresSinkTest {
 
     assertThatThrownBy(() -> sink.write("orders", Writing.numbered("a", 3)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("lacks the column time or point_id");
+        .hasMessageContaining("lacks the time or point_id column");
     postgres.query("DROP TABLE orders");
     sink.write("orders", Writing.numbered("a", 3));
 

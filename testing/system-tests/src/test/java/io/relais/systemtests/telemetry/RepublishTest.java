@@ -216,9 +216,9 @@ class RepublishTest {
       quoteCharacter = '"',
       textBlock =
           """
-      'condition': 't == 1'                        | Write = for ==
-      'republish': {'topic': '$SYS/x'}             | without $ at its beginning
-      'schema': {'$ref': 'http://127.0.0.1:1/a'}   | needs no other files
+      'condition': 't == 1'                        | Use '=' instead of '=='
+      'republish': {'topic': '$SYS/x'}             | without a leading $
+      'schema': {'$ref': 'http://127.0.0.1:1/a'}   | self-contained JSON Schema
       'timeZone': 'Paris'                          | like Europe/Paris
       'proto': 'message A { B b = 1; }'            | B
       """)

@@ -30,8 +30,8 @@ class ExplanationTest {
 
       assertThat(HERE.of(new CompletionException(thrown)))
           .hasMessage(
-              "localhost:8083 took the connection and answered something else: it does not seem to"
-                  + " speak MQTT here. Is the port right (-p)?");
+              "localhost:8083 accepted the connection but sent an unexpected response: it does not"
+                  + " seem to speak MQTT here. Is the port right (-p)?");
     }
   }
 
@@ -54,7 +54,7 @@ class ExplanationTest {
     var thrown = new IOException("Timeout while waiting for CONNACK");
 
     assertThat(HERE.of(new CompletionException(thrown)))
-        .hasMessageContaining("did not answer within 10 s")
+        .hasMessageContaining("did not respond within 10 s")
         .hasMessageContaining("(-p)");
   }
 }

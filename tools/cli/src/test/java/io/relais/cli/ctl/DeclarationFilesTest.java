@@ -48,9 +48,9 @@ class DeclarationFilesTest {
         "k: { from-env: Q }|needs the variable Q",
         "k: { from-file: none }|does not exist",
         "k: !secret a|YAML tag",
-        "password: ${P}|is not replaced",
+        "password: ${P}|variables are not expanded",
         "k: [&a 1, *a]|YAML alias",
-        "k: [|is not YAML",
+        "k: [|is not valid YAML",
         "- a|must have sections"
       })
   void a_mistake_names_its_file(String second, String message) {

@@ -30,7 +30,7 @@ class LineTest {
     Path file = including("#".repeat(4 << 20), 5);
 
     assertThatThrownBy(() -> Line.all(file))
-        .hasMessageContaining("main:5: the included files have more than 16 MiB");
+        .hasMessageContaining("main:5: the included files total more than 16 MiB");
   }
 
   @Test

@@ -417,7 +417,7 @@ class MosquittoImportTest {
     assertThat(checked(imported).bridges()).containsOnlyKeys("a-b", "a-b-2");
     assertThat(bridge(imported, "a-b-2").url()).isEqualTo("mqtts://b:1883");
     assertThat(imported.yaml()).doesNotContain("deadbeef", "state-topic");
-    assertThat(notes(imported)).filteredOn(note -> note.contains("is NOT taken over")).hasSize(3);
+    assertThat(notes(imported)).filteredOn(note -> note.contains("is NOT imported")).hasSize(3);
   }
 
   @ParameterizedTest
@@ -466,7 +466,8 @@ class MosquittoImportTest {
           .anyMatch(
               note ->
                   note.text()
-                      .contains("move it to the one that it is for. So the listener 0.0.0.0:8883"));
+                      .contains(
+                          "move it below the listener it applies to. So the listener 0.0.0.0:8883"));
     }
   }
 
