@@ -46,7 +46,7 @@ class MissingNodesTest {
       }
       assertThat(api.get("/api/v1/traces/one/download").body()).contains("'n3' are missing");
       assertThat(ctl(cluster.node("n1"), "ctl", "listeners"))
-          .contains(" node ", " n1 ", "n3 did not answer");
+          .contains(" node ", " n1 ", "n3 did not respond");
       assertThat(ctl(cluster.node("n1"), "ctl", "listeners", "--node", "n2"))
           .contains(" n2 ")
           .doesNotContain("n1", "n3");

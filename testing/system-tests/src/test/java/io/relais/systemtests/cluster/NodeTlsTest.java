@@ -100,7 +100,7 @@ class NodeTlsTest {
         StandardCopyOption.REPLACE_EXISTING);
 
     assertThatThrownBy(() -> ClusterCertificates.read(files(ours, "n1")))
-        .hasMessageContaining("cluster-n1.crt does not fit the authority in");
+        .hasMessageContaining("cluster-n1.crt is not signed by the CA in");
   }
 
   @Test

@@ -112,7 +112,7 @@ class RebalanceTest {
       WarmProgram.Ended waited =
           commands.run(List.of("ctl", "cluster", "rebalance", "--wait", url), TIMEOUT);
 
-      assertThat(waited.output()).contains("3 of 3 moved clients have not connected again");
+      assertThat(waited.output()).contains("3 of 3 moved clients have not reconnected");
       assertThat(waited.code()).isEqualTo(1);
       assertThat(cluster.api("n1").get("/api/v1/clients?connected=true").get("items")).hasSize(9);
       assertThat(

@@ -70,12 +70,12 @@ class RecoverTest {
     cluster.run("cluster", "recover", cluster.home().resolve("n3").toString());
     cluster.launch("n3", ALL);
     cluster.launch("n1", ALL);
-    cluster.awaitOutput("n1", "belongs to another cluster");
+    cluster.awaitOutput("n1", "belongs to a different cluster");
 
     cluster.launch("n2", ALL);
 
     cluster.awaitReady("n1", "n2");
-    cluster.awaitOutput("n3", "belongs to another cluster");
+    cluster.awaitOutput("n3", "belongs to a different cluster");
     MqttSocket reader = cluster.connect("n2", "reader", how -> how).subscribe("t", 1);
     assertThat(text(reader.receive())).isEqualTo("kept");
   }
@@ -102,7 +102,7 @@ class RecoverTest {
 
     assertThat(whole).containsPattern("retained messages +2").contains("a cluster of one");
     assertThat(said)
-        .contains("Left out entry " + last + " of the log, from n1, with the commands {Append=1}");
+        .contains("Skipped entry " + last + " of the log, from n1, with the commands {Append=1}");
     cluster.startAlone("n1", Map.of());
     MqttSocket reader = cluster.connect("n1", "reader", how -> how).subscribe("#", 1);
     assertThat(text(reader.receive())).isEqualTo("kept");

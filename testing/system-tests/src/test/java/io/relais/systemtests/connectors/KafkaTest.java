@@ -457,9 +457,9 @@ class KafkaTest {
                     + issuer.getAddress().getPort()))) {
       Api api = Api.ready(relais);
 
-      assertThat(api.post("/api/v1/sinks/file/test", "").body()).contains("Kafka answers");
-      assertThat(api.post("/api/v1/sinks/token/test", "").body()).contains("Kafka answers");
-      assertThat(api.post("/api/v1/sinks/wrong/test", "").body()).contains("answered 401");
+      assertThat(api.post("/api/v1/sinks/file/test", "").body()).contains("Kafka is reachable");
+      assertThat(api.post("/api/v1/sinks/token/test", "").body()).contains("Kafka is reachable");
+      assertThat(api.post("/api/v1/sinks/wrong/test", "").body()).contains("responded with 401");
     } finally {
       issuer.stop(0);
     }

@@ -152,7 +152,7 @@ class RabbitMqTest {
                     server.url()))) {
       Api api = Api.ready(relais);
       Flows.publish(relais.clients().connected(MQTT_5), "a", 1, 0, 5);
-      soon(() -> assertThat(state(api, "sinks", "s").toString()).contains("no queue takes"));
+      soon(() -> assertThat(state(api, "sinks", "s").toString()).contains("no queue matches"));
       Channel channel = connection.createChannel();
       channel.queueDeclare(
           "small", true, false, false, Map.of("x-max-length", 3, "x-overflow", "reject-publish"));

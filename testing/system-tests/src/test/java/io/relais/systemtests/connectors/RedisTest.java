@@ -94,7 +94,7 @@ class RedisTest {
           .contains(
               Api.json("'measurement':'plant'"),
               Api.json("'tags':{'site':'lyon'},'fields':{'t':21.5}"));
-      assertThat(api.post("/api/v1/sinks/s/test", "").body()).contains("Redis answers");
+      assertThat(api.post("/api/v1/sinks/s/test", "").body()).contains("Redis is reachable");
     }
   }
 
@@ -145,7 +145,7 @@ class RedisTest {
       soon(
           () ->
               assertThat(state(api, "sources", "s").toString())
-                  .contains("would return there forever", Api.json("'received':0")));
+                  .contains("would loop back to that rule forever", Api.json("'received':0")));
     }
   }
 

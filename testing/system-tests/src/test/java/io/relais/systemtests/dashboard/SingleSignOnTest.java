@@ -115,7 +115,7 @@ class SingleSignOnTest {
 
       logIn(visitor.go("/sso"), "eve+sales");
       assertThat(alert)
-          .containsText("eve has no role, because admin.oidc names none of the groups sales");
+          .containsText("eve has no role, because admin.oidc lists none of the groups sales");
 
       visitor.button("Use another account").click();
       assertThat(visitor.page().locator("[name=login]")).isVisible();

@@ -154,7 +154,7 @@ final class ProcessNodes implements Nodes {
   /// Nobody can look into the state of another process. But the nodes compare their digests.
   @Override
   public String difference() {
-    if (output().contains("differs from that of")) {
+    if (output().contains("differs from the data")) {
       return "their digests differ";
     }
     long violations = disks.stream().mapToLong(FaultyDisk::violations).sum();

@@ -74,7 +74,7 @@ class SmallDiskTest {
     try (var relais = RelaisProcess.launch(Map.of(), withFree(3))) {
       relais.process().awaitEnd(Duration.ofSeconds(20));
       assertThat(relais.output())
-          .contains("MiB free, but a start needs 8 MiB")
+          .contains("MiB free, but the node needs 8 MiB to start")
           .doesNotContain("\tat ");
     }
   }

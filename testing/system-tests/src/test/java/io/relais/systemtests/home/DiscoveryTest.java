@@ -175,7 +175,8 @@ class DiscoveryTest {
     String problems = "/api/v1/discovery/problems";
     soon(
         () ->
-            assertThat(api.get(problems).body()).contains("Invalid JSON at line 1", "is no topic"));
+            assertThat(api.get(problems).body())
+                .contains("Invalid JSON at line 1", "is not a valid topic"));
 
     api.delete(DEVICES + "/ha:homeassistant%2Fsensor%2Fold%2Fconfig").is(204);
     api.delete(problems + "?topic=homeassistant/sensor/cut/config").is(204);

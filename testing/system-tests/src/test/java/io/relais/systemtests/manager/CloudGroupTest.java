@@ -54,7 +54,7 @@ class CloudGroupTest {
                   "--software",
                   "package",
                   "--install"))
-          .contains("give one with --package");
+          .contains("specify one with --package");
       refuseWrongSettings();
       assertThat(shell.fails("install", "--package", Packages.archive()))
           .contains(
@@ -125,7 +125,7 @@ class CloudGroupTest {
       ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
       first.awaitEnd(Shell.TIMEOUT);
       try (ServerProcess second = shell.begin("install", "--yes", "--package", hollow)) {
-        Shell.awaitOutput(second, "An earlier run of Terraform has not finished");
+        Shell.awaitOutput(second, "An earlier Terraform run has not finished");
         Files.createFile(home.resolve("go"));
         second.awaitEnd(Shell.TIMEOUT);
         // This package gets no further. Only the next machine is worth an installation.
@@ -154,7 +154,7 @@ class CloudGroupTest {
   private void replaceTheMachine() throws IOException {
     Shell.terraform(terraform, "taint 'module.machines.terraform_data.host[\"lyon-1\"]'");
     assertThat(shell.works("apply", "--yes", "--package", Packages.archive()))
-        .contains("lyon-1 gets a new machine. The data of the old one is lost")
+        .contains("lyon-1 gets a new machine. The data on the old machine is lost")
         .containsPattern("lyon-1 +running")
         .doesNotContain("FAILED");
   }

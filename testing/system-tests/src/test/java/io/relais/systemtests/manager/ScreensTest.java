@@ -174,11 +174,11 @@ class ScreensTest {
         var user = new Tmux(shell)) {
       user.choose("lyon");
       user.choose("Install or repair");
-      user.choose("Change the settings of the machines");
+      user.choose("Change the machine settings");
       user.answer("Which variables", "folder=" + hosts.folder());
-      user.choose("Name a package (--package)");
+      user.choose("Specify a package (--package)");
       user.answer("Which archive", Packages.archive());
-      user.shows("create  terraform_data.host", "8883 (MQTT, TLS)", "Your cloud charges");
+      user.shows("create  terraform_data.host", "8883 (MQTT, TLS)", "Your cloud provider charges");
       user.choose("Cancel");
       user.choose("lyon-1");
       user.shows("'Install or repair' creates one");

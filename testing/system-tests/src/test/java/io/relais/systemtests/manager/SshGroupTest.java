@@ -232,7 +232,7 @@ class SshGroupTest {
                 "--image",
                 "eclipse-mosquitto:2",
                 "--install"))
-        .contains("that this host reaches its registry");
+        .contains("that this host can reach its registry");
     Path image = shell.state.resolveSibling("mosquitto.tar");
     Commands.run(
         "sh",

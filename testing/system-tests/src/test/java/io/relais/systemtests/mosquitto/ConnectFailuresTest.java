@@ -61,10 +61,10 @@ class ConnectFailuresTest {
           unnamed(bytes("PROXY UNKNOWN\\r\\n"), "a PROXY header", "proxy-protocol"),
           unnamed(SSL + "-tls1 -cipher DEFAULT@SECLEVEL=0", "TLS 1.0", "1.2"),
           unnamed(SSL + "-tls1_2 -cipher AES128-SHA", "no cipher suite", "tls.ciphers"),
-          unnamed(SSL + "-tls1_2 -verify_return_error", "does not know the authority", "CA file"),
+          unnamed(SSL + "-tls1_2 -verify_return_error", "does not trust the CA", "CA file"),
           unnamed(SSL + "-tls1_3", "no client certificate", "tls.client-certificate"),
-          unnamed(PUB + "-p $tls --cafile other.crt", "does not know the authority", "CA file"),
-          unnamed(SSL + "-cert stranger.crt -key stranger.key", "an unknown authority", "tls.ca"),
+          unnamed(PUB + "-p $tls --cafile other.crt", "does not trust the CA", "CA file"),
+          unnamed(SSL + "-cert stranger.crt -key stranger.key", "an unknown CA", "tls.ca"),
           unnamed(SSL + "-cert revoked.crt -key revoked.key", "revoked", "new certificate"),
           unnamed(
               SSL + "-cert expired.crt -key expired.key -cert_chain middle.crt",
@@ -72,7 +72,7 @@ class ConnectFailuresTest {
               "Renew"),
           unnamed(
               SSL + "-CAfile root.crt -verify_return_error -verify_hostname other",
-              "refused the certificate",
+              "refused this listener's certificate",
               "host name"));
 
   @Test

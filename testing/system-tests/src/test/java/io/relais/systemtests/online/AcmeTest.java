@@ -207,7 +207,7 @@ class AcmeTest {
       String directory = "acme.directory=" + proxy.url() + "/dir";
       try (var relais = EmbeddedRelais.start(settings(pebble, directory))) {
         Api api = Api.ready(relais);
-        assertThat(alarm(api)).contains("needs acme.eab-kid");
+        assertThat(alarm(api)).contains("requires acme.eab-kid");
         relais.restart(
             settings(
                 pebble, directory, "acme.eab-kid=kid-1", "acme.eab-hmac-key=" + Pebble.EAB_KEY));
@@ -257,7 +257,7 @@ class AcmeTest {
             EmbeddedRelais.start(
                 settings(pebble, "acme.dns-hook=" + pebble.script("echo token=hush; exit 7")))) {
       Api api = Api.ready(relais);
-      assertThat(alarm(api)).contains("present` ended with exit code 7").doesNotContain("hush");
+      assertThat(alarm(api)).contains("present` failed with exit code 7").doesNotContain("hush");
 
       relais.restart(
           settings(

@@ -195,7 +195,7 @@ class IdTokenTest {
     assertThat(api.post(start, "").is(503).text("detail")).contains("check admin.oidc.issuer");
     answers.put("/.well-known/openid-configuration", Map.of("issuer", "https://id.example.com"));
     assertThat(api.post(start, "").is(503).text("detail"))
-        .contains("calls itself https://id.example.com");
+        .contains("reports its issuer as https://id.example.com");
     provider.stop(0);
     assertThat(api.post(start, "").is(503).text("detail")).contains("Cannot reach the provider");
     Api.ready(relais).get("/api/v1/accounts").is(200);

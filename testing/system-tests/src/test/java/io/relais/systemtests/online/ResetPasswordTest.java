@@ -100,7 +100,7 @@ class ResetPasswordTest {
 
       assertThat(outcome.exitCode()).isOne();
       assertThat(outcome.output())
-          .contains("no account 'Admin'; among the accounts are admin")
+          .contains("no account 'Admin'; existing accounts include admin")
           .doesNotContain("new password");
       assertThat(api.get("/api/v1/accounts").get("items")).hasSize(1);
     }
@@ -111,7 +111,7 @@ class ResetPasswordTest {
     Tool.Outcome outcome = run(folder);
 
     assertThat(outcome.exitCode()).isOne();
-    assertThat(outcome.output()).contains("no data of Relais in " + folder);
+    assertThat(outcome.output()).contains("no Relais data in " + folder);
     assertThat(folder).isEmptyDirectory();
   }
 }

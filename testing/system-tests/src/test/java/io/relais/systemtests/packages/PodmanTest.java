@@ -144,7 +144,7 @@ class PodmanTest {
         ("mosquitto_pub -u sensor -P secret-of-the-test -q 1 -r -t a -m 1 -h " + host).split(" "));
     assertThat(host.run("ps -ww -o uid=,args= -C java")).startsWith("10001").contains("-Xmx256m");
     assertThat(host.run(PODMAN + "logs relais-0-relais"))
-        .contains("This node creates the cluster")
+        .contains("This node is creating the cluster")
         .doesNotContain("[aot", "ERROR");
   }
 

@@ -153,7 +153,7 @@ class PluginsTest {
       assertThat(odd(api).toString())
           .contains(
               json(
-                  "'failures':3,'timeouts':1,'lastError':'The plugin odd fails: intercept did not answer within 3s'"));
+                  "'failures':3,'timeouts':1,'lastError':'The plugin odd failed: intercept did not respond within 3s'"));
       assertThat(api.get("/metrics").body())
           .contains(
               "relais_plugin_failures_total{plugin=\"odd\"} 3.0",
@@ -168,7 +168,7 @@ class PluginsTest {
   @Test
   void a_node_does_not_start_without_a_plugin_that_its_configuration_names() {
     assertThatThrownBy(() -> EmbeddedRelais.start("authorization.fence.topic=closed"))
-        .hasMessageContaining("authorization.fence is not a key");
+        .hasMessageContaining("authorization.fence is not a known setting");
   }
 
   @Test
@@ -189,9 +189,9 @@ class PluginsTest {
             twice,
             "there are two plugins named 'odd'",
             cut,
-            "cut.jar is not a whole, readable jar",
+            "cut.jar is not a complete, readable jar",
             library,
-            "library.jar names no plugin")
+            "library.jar declares no plugin")
         .forEach(
             (plugins, message) ->
                 assertThatThrownBy(() -> EmbeddedRelais.start("plugins=" + plugins))
