@@ -127,7 +127,7 @@ class TenantsTest {
                       "/api/v1/explain/connect",
                       Api.json("{'username': 'alice', 'clientId': 'new'}"))
                   .body())
-          .contains("has all the connections");
+          .contains("has reached its connection limit");
       assertThat(
               api.post(
                       "/api/v1/explain/subscribe",

@@ -200,7 +200,7 @@ class TokensTest {
       Api.Answer mayNot = explain(api, "publish", who.formatted("topic", "down"));
 
       assertThat(may.text("outcome")).isEqualTo("no-subscriber");
-      assertThat(may.body()).contains("rules from the login").contains("up/+");
+      assertThat(may.body()).contains("rules from the client's login").contains("up/+");
       assertThat(mayNot.text("outcome")).isEqualTo("denied");
       assertThat(explain(api, "subscribe", who.formatted("filter", "down")).text("outcome"))
           .isEqualTo("allowed");

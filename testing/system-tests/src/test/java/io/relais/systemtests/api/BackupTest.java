@@ -120,7 +120,7 @@ class BackupTest {
     StoreFiles.restore(file, folder.resolve("into0"));
     Path other = Files.writeString(folder.resolve("other.zip"), "no zip at all");
     assertThatThrownBy(() -> StoreFiles.restore(other, folder.resolve("other")))
-        .hasMessageContaining("not a backup of Relais");
+        .hasMessageContaining("not a Relais backup");
   }
 
   @Test

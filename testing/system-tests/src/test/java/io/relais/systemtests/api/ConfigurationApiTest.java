@@ -402,7 +402,7 @@ class ConfigurationApiTest {
 
     assertThatThrownBy(() -> start(more))
         .hasMessageContaining(
-            "API, revision 1: limits.queue-bytes is 2MiB, which is less than one payload");
+            "API, revision 1: limits.queue-bytes is 2MiB, which is less than limits.payload-bytes");
     assertThat(
             value(
                 api(start(more.replace("4MiB", "4MiB, queue-bytes: 8MiB"))), "limits.queue-bytes"))

@@ -197,7 +197,7 @@ class ExplainApiTest {
     assertThat(none.text("outcome")).isEqualTo("denied");
     assertThat(none.body()).contains("the broker generates one");
     assertThat(explain("publish", "{'topic': 'a', 'clientId': 'ann'}").body())
-        .contains("there are no rules about that, so everybody may publish");
+        .contains("there are no rules for this action, so everybody may publish");
     thief.expectRefused(ReasonCode.NOT_AUTHORIZED);
   }
 
@@ -219,7 +219,7 @@ class ExplainApiTest {
     MqttSocket valve = clients.open(MQTT_5);
     valve.connect("valve");
     valve.subscribe("plant/Lyon/#", 1);
-    String expected = "'valve' subscribes to 'plant/Lyon/#', which differs in upper and lower case";
+    String expected = "'valve' subscribes to 'plant/Lyon/#', which differs in letter case";
 
     Api.Answer alone = explain("publish", "{'topic': 'plant/lyon/valve'}");
     clients.connected(MQTT_5).subscribe("#", 0);

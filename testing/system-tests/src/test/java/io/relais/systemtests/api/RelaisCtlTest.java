@@ -259,7 +259,7 @@ class RelaisCtlTest {
     ctl(key, "sinks", "remove", "plant-db").done();
 
     assertThat(listed.out()).contains("plant-db", "127.0.0.1:1");
-    assertThat(skipped.err()).contains("No message holds up the sink 'plant-db'");
+    assertThat(skipped.err()).contains("No message is blocking the sink 'plant-db'");
     assertThat(tested.code()).isEqualTo(1);
     assertThat(tested.err()).contains("'plant-db' does not work");
     assertThat(api.get("/api/v1/sinks").is(200).body()).doesNotContain("plant-db");
@@ -316,7 +316,7 @@ class RelaisCtlTest {
 
     assertThat(ran.code()).isEqualTo(1);
     assertThat(ran.out()).contains("PINGREQ");
-    assertThat(ran.err()).contains("The node ended the stream: the token or key has expired");
+    assertThat(ran.err()).contains("The node ended the stream: the token or API key has expired");
     api.close();
   }
 
@@ -417,7 +417,7 @@ class RelaisCtlTest {
       Ran silent = ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", url), "cluster", "status");
 
       assertThat(silent.code()).isEqualTo(1);
-      assertThat(silent.err()).contains(url + " did not answer within 10 s");
+      assertThat(silent.err()).contains(url + " did not respond within 10 s");
     }
   }
 
@@ -426,7 +426,7 @@ class RelaisCtlTest {
     Ran none = ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", "http://127.0.0.1:1"), "nodes");
 
     assertThat(none.code()).isEqualTo(1);
-    assertThat(none.err()).contains("Nothing answers at http://127.0.0.1:1");
+    assertThat(none.err()).contains("Cannot connect to http://127.0.0.1:1");
     assertThat(ctl(Map.of(), "nodes", "--url", "here").code()).isEqualTo(2);
     assertThat(ctl(Map.of()).code()).isEqualTo(2);
   }
@@ -517,7 +517,7 @@ class RelaisCtlTest {
     assertThat(ctl(admin, "keys", "remove", ids.get(0)).err())
         .contains("still work", "second", "third");
     assertThat(ctl(admin, "keys", "remove", "--revoke-keys", ids.get(1)).err())
-        .contains("removed too: third");
+        .contains("also removed: third");
     creator.get("/api/v1/session").is(401);
   }
 }

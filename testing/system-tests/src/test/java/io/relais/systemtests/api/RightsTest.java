@@ -287,7 +287,7 @@ class RightsTest {
                       call.getValue()
                           .get("description")
                           .stringValue()
-                          .replaceAll("Needs the role (\\w+)[.;].*", "$1"),
+                          .replaceAll("Requires the (\\w+) role[.;].*", "$1"),
                       scope == null ? "no scopes" : scope.stringValue()));
         }
       }

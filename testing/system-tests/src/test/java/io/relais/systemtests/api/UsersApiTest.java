@@ -299,7 +299,7 @@ class UsersApiTest {
     assertThat(counts(done)).isEqualTo("1 0 6");
     assertThat(refusals(done))
         .containsExactly(
-            "2 ann already exists; to replace it, use the option 'replace'",
+            "2 ann already exists; to replace it, use the 'replace' option",
             "5 eve, the \"first\"\nof two username contains a control character",
             "7 cat password has fewer than 8 characters",
             "8 bob is the same user as in line 4",

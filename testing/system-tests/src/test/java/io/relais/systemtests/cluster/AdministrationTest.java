@@ -168,7 +168,7 @@ class AdministrationTest {
     await().until(() -> connack(clientsThere).properties().toString().contains("77"));
     Api.Answer refused =
         there.send("PATCH", "/api/v1/configuration", json("{'changes': {'log.level': 'debug'}}"));
-    assertThat(refused.is(400).body()).contains("concerns one node");
+    assertThat(refused.is(400).body()).contains("is specific to one node");
     assertThat(key(there, "log.level").get("settable").booleanValue()).isFalse();
   }
 

@@ -65,7 +65,7 @@ class ChangingMembersTest {
     cluster.ctl("n2", "add", "n4", cluster.address("n4"));
     cluster.awaitReady("n4");
     assertThat(cluster.ctl("n2", "transfer", "n4")).contains("n4 leads");
-    assertThat(cluster.ctl("n2", "rebalance", "--stop")).contains("No rebalancing runs");
+    assertThat(cluster.ctl("n2", "rebalance", "--stop")).contains("Rebalancing is not running");
     cluster.launch("n3", "n1", "n2", "n3"); // the log of n4 begins after what n3 has
     cluster.awaitReady("n3");
     isDone.set(true);
@@ -114,7 +114,7 @@ class ChangingMembersTest {
     expectStaysOut("n1");
     assertThat(cluster.status("n2", "role")).isEqualTo(Map.of("n2", "leader"));
     Api last = cluster.api("n2");
-    assertThat(last.delete("/api/v1/nodes/n2").is(409).text("detail")).contains("the last one");
+    assertThat(last.delete("/api/v1/nodes/n2").is(409).text("detail")).contains("the last voting member");
     assertThat(last.get("/api/v1/audit").body())
         .contains("DELETE /api/v1/nodes/n1", "DELETE /api/v1/nodes/n3");
 

@@ -72,7 +72,7 @@ class CopiedDataTest {
     ServerProcess clone = launchClone();
 
     assertThat(clone.awaitEnd(TIMEOUT)).isEqualTo(1);
-    assertThat(clone.output()).contains("still runs at " + cluster.address("n3"));
+    assertThat(clone.output()).contains("is still running at " + cluster.address("n3"));
     cluster.awaitAlarm("n1", "node-cloned");
 
     cluster.stop("n3");

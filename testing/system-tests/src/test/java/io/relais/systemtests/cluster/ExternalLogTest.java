@@ -43,7 +43,7 @@ class ExternalLogTest {
 
       second.replicaof("127.0.0.1", ServerProcess.freePort());
       publisher.sendPublish("t", "only on the primary", 1, 2);
-      await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("0 replicas confirm"));
+      await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("0 replicas confirmed"));
       publisher.expectNothingFor(Duration.ofMillis(100));
       cluster.kill("n1");
       use(both, 0);
@@ -87,7 +87,7 @@ class ExternalLogTest {
       cluster.kill("n1");
       cluster.share();
       assertRefused(
-          "created with a cluster.log of the type redis", cluster.launch("n1", "n1", "n2"));
+          "created with a cluster.log of type redis", cluster.launch("n1", "n1", "n2"));
 
       redis.del("relais-log");
       await().atMost(TIMEOUT).until(() -> cluster.alarms("n2").contains("does not exist"));

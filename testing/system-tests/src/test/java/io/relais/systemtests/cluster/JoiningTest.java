@@ -241,10 +241,10 @@ class JoiningTest {
 
     assertRefused(
         () -> open("n2", other, members("n1", "n2", "n3")),
-        "another cluster",
+        "a different cluster",
         "move the data directory away");
     addresses.put("n2", "n2=127.0.0.1:" + ServerProcess.freePort());
-    assertRefused(() -> open("n2", data("empty"), members("n1", "n2", "n3")), "n2=", "as before");
+    assertRefused(() -> open("n2", data("empty"), members("n1", "n2", "n3")), "n2=", "Restore the previous address");
   }
 
   private static void assertRefused(Runnable start, String... words) {
