@@ -112,9 +112,9 @@ public final class OpenApi {
       to.put(
           "description",
           operation.scope() == null
-              ? "Requires the %s role. API keys with scopes cannot use this endpoint."
+              ? "Needs the role %s. API keys with scopes cannot use this endpoint."
                   .formatted(ApiRouter.label(operation.role()))
-              : "Requires the %s role. API keys with scopes need the %s scope."
+              : "Needs the role %s. API keys with scopes need the scope %s."
                   .formatted(ApiRouter.label(operation.role()), operation.scope()));
       ArrayNode security = to.putArray("security");
       ArrayNode scopes = security.addObject().putArray("bearer");

@@ -287,7 +287,7 @@ class RightsTest {
                       call.getValue()
                           .get("description")
                           .stringValue()
-                          .replaceAll("Requires the (\\w+) role[.;].*", "$1"),
+                          .replaceAll("Needs the role (\\w+)[.;].*", "$1"),
                       scope == null ? "no scopes" : scope.stringValue()));
         }
       }

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
 final class RouteFacts {
   private static final List<String> OUTSIDE_THE_DOCUMENT =
       List.of("/metrics", "/health/live", "/health/ready");
-  private static final Pattern ROLE = Pattern.compile("(?:Needs the role|Requires the) (\\w+)");
+  private static final Pattern ROLE = Pattern.compile("Needs the role (\\w+)");
   private static final List<String> ROLES = List.of("viewer", "operator", "administrator");
 
   private enum Direction {
