@@ -14,39 +14,39 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: Clients of this node cannot connect; what it acknowledged is on its disk.
+          summary: "{{ $labels.instance }} is not responding"
+          description: Clients of this node cannot connect. The messages that it has acknowledged are on its disk.
       - alert: RelaisGone
         # Pods that do not exist are not scraped, so they are not down.
         expr: count by (job, namespace) (max_over_time(relais_build[1d])) unless count by (job, namespace) (up)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No node of {{ $labels.job }} is left"
+          summary: "No node of {{ $labels.job }} is running"
       - alert: RelaisRestarted
         expr: relais_uptime_seconds < 300
         labels: {severity: info}
         annotations:
-          summary: "{{ $labels.instance }} started a moment ago"
+          summary: "{{ $labels.instance }} has just started"
       - alert: RelaisDiskNearlyFull
         expr: relais_disk_full == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} refuses messages that must be kept"
-          description: Less than limits.disk-reserve-bytes is free. Publishers of QoS 1 and 2 get 0x97 until there is room.
+          summary: "{{ $labels.instance }} is refusing messages that must be stored"
+          description: Less than limits.disk-reserve-bytes is free. QoS 1 and 2 publishers get 0x97 until you free disk space.
       - alert: RelaisDropsMessages
         expr: sum by (instance, reason) (rate(relais_messages_dropped_total{reason!="expired"}[5m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} drops {{ $value | humanize }} messages a second ({{ $labels.reason }})"
-          description: The reasons are in docs/guarantees.md; relais ctl clients shows whose queues are long.
+          summary: "{{ $labels.instance }} is dropping {{ $value | humanize }} messages per second ({{ $labels.reason }})"
+          description: The reasons are in docs/guarantees.md; relais ctl clients shows which clients have long queues.
       - alert: RelaisQueuesGrow
         expr: deriv(relais_messages_queued[30m]) > 0 and relais_messages_queued > 100000
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} keeps {{ $value | humanize }} messages more each second for clients that do not take them"
+          summary: "The queues on {{ $labels.instance }} are growing by {{ $value | humanize }} messages per second"
       - alert: RelaisHeapNearlyFull
         expr: relais_heap_used_bytes / relais_heap_max_bytes > 0.9
         for: 10m
@@ -59,19 +59,19 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} log-ins a second"
+          summary: "{{ $labels.instance }} is refusing {{ $value | humanize }} logins per second"
       - alert: RelaisAlarm
         expr: relais_alarm_active{name=~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} raises {{ $labels.name }}"
-          description: relais ctl alarms tells what it is about.
+          summary: "{{ $labels.instance }} has raised {{ $labels.name }}"
+          description: Run relais ctl alarms for details.
       - alert: RelaisAlarm
         expr: relais_alarm_active{name!~"acme-failing|backlog-high|directory-failing|disk-nearly-full|history-damaged|listener-down|log-lost|no-quorum|node-diverged|node-gone|node-stalls|node-stepped-aside|permissions-failing|plugin-failing|reload-failed|replica-differs|secrets-missing|store-damaged"} > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} raises {{ $labels.name }}"
-          description: relais ctl alarms tells what it is about; the thresholds are in alarms of relais.yaml.
+          summary: "{{ $labels.instance }} has raised {{ $labels.name }}"
+          description: Run relais ctl alarms for details. The thresholds are in the alarms section of relais.yaml.
       - alert: RelaisBackupIsOld
         expr: time() - max by (job, namespace) (relais_backup_last_timestamp_seconds > 0) > 2 * 86400
         labels: {severity: warning}
@@ -83,4 +83,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its store"
-          description: Acknowledgements of what must be kept wait for it. Look at the disk.
+          description: Acknowledgements of stored messages wait for each sync. Check the disk.

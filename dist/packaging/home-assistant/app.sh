@@ -14,7 +14,7 @@ backup() {
   seconds=0
   while [ -e relais-live/app-backup.request ] && [ $((seconds += 1)) -le 3600 ]; do sleep 1; done
   if [ ! -e relais-live/app-backup.zip ]; then
-    echo "relais: the node has written no backup; see the log of the app" >&2
+    echo "relais: the node did not write a backup; see the app's log" >&2
     exit 1
   fi
   [ ! -e relais-live/secret.key ] || cat relais-live/secret.key >relais.key
@@ -30,7 +30,7 @@ restore() {
 
 find_data() {
   if [ -h relais ] && [ ! -d relais-live ] && [ ! -e relais.backup ]; then
-    echo "relais: this backup was made after the app had been killed, and has no data. Restore an earlier one, or install the app anew" >&2
+    echo "relais: this backup was made after the app had been killed, and has no data. Restore an earlier one, or reinstall the app" >&2
     exit 1
   fi
   [ ! -h relais ] || rm relais

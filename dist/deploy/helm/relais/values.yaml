@@ -28,7 +28,7 @@ storage:
 mqtt:
   # A secret with tls.crt and tls.key. It opens the ports 8883 and 8084, and closes 1883 and 8083.
   tlsSecret: ""
-  # Allows the unencrypted ports beside TLS, or on a NodePort or LoadBalancer.
+  # Allows the unencrypted ports in addition to TLS, or on a NodePort or LoadBalancer.
   allowPlain: false
   service:
     type: ClusterIP
@@ -39,7 +39,7 @@ mqtt:
     loadBalancerSourceRanges: []
     # Fixed node ports for mqtt, ws, mqtts or wss, like { mqtts: 30883 }. Kubernetes chooses the others.
     nodePorts: {}
-  # For MQTT over WebSocket, at /mqtt. It has the keys of admin.ingress.
+  # For MQTT over WebSocket, at /mqtt. It takes the same values as admin.ingress.
   ingress:
     enabled: false
 
@@ -63,26 +63,26 @@ admin:
 cluster:
   # A secret with tls.crt, tls.key and ca.crt for the traffic between nodes. Empty: the chart generates one.
   tlsSecret: ""
-  # The DNS domain of your Kubernetes.
+  # The DNS domain of your Kubernetes cluster.
   domain: cluster.local
 
-# Keys of docs/configuration.md. They go into a ConfigMap, so keep passwords out of them.
+# Relais settings, as in docs/configuration.md. They go into a ConfigMap, so keep passwords out of them.
 config: {}
 # Environment variables, like { TZ: Europe/Paris }.
 env: {}
-# Options for Java, after those that follow from `memory`.
+# JVM options. They come after the options that the chart derives from `memory`.
 jvmOptions: ""
-# More containers in each pod.
+# Additional containers in each pod.
 sidecars: []
 # Names of secrets whose keys become environment variables, like RELAIS_METRICS_OTLP_HEADERS.
 envSecrets: []
 # Names of secrets whose keys become files in /etc/relais-secrets/NAME.
 fileSecrets: []
-# As in a pod and its container, for example for plugins.
+# Additional volumes and their mounts, for example for plugins.
 extraVolumes: []
 extraVolumeMounts: []
 
-# Relais does not call the API of Kubernetes, so the pods get no token.
+# Relais does not call the Kubernetes API, so the pods get no token.
 serviceAccount:
   create: false
   # Empty: the name of the StatefulSet if the chart creates the account, otherwise the default account.
@@ -100,7 +100,7 @@ serviceMonitor:
 
 # preferred: pods share a machine only if they must. required: they never do.
 antiAffinity: preferred
-# As in a pod. A podAntiAffinity here replaces that of the chart.
+# Pod scheduling. A podAntiAffinity here replaces the chart's anti-affinity.
 affinity: {}
 topologySpreadConstraints: []
 priorityClassName: ""

@@ -124,8 +124,8 @@ class StoreCommandTest {
         "1 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"$argon2id$\"} | the header"
             + " must come first",
         "1 | {\"type\":\"header\",\"format\":4} | the format is 4, but this version of Relais reads [1, 5, 6, 7, 8]",
-        "3 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"plain\"} | does not begin"
-            + " with $argon2id$",
+        "3 | {\"type\":\"user\",\"username\":\"a\",\"passwordHash\":\"plain\"} | is not a"
+            + " supported password hash",
         "3 | {\"type\":\"user\",\"username\":\"a\",\"hash\":\"x\"} | passwordHash is missing",
         "3 | {\"type\":\"user | each line must be one JSON object",
         "3 | {\"type\":\"usr\"} | the type is 'usr'; it must be one of header, node, user",

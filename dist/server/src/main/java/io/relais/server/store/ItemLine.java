@@ -321,7 +321,7 @@ public final class ItemLine {
     }
     if (!Passwords.looksLikeHash(hash)) {
       throw new InvalidItem(
-          "the passwordHash of '%s' does not begin with $argon2id$; create a hash with 'relais passwd'"
+          "the passwordHash of '%s' is not a supported password hash; create a hash with 'relais passwd'"
               .formatted(username));
     }
     List<String> groups = from.texts("groups");
