@@ -59,7 +59,8 @@ public final class DocumentChanges implements AutoCloseable {
     try {
       listener.run();
     } catch (RuntimeException e) {
-      LOG.warn("Another node's change to '{}' has not been applied on this node yet", collection, e);
+      LOG.warn(
+          "Another node's change to '{}' has not been applied on this node yet", collection, e);
     }
   }
 

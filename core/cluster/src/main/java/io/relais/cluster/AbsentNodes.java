@@ -62,7 +62,10 @@ final class AbsentNodes {
     for (String silent : log.silent(SILENCE_MAX)) {
       List<String> clients = state.ownedBefore(silent, Long.MAX_VALUE);
       if (!clients.isEmpty()) {
-        LOG.warn("{} is not responding: its {} clients are treated as disconnected", silent, clients.size());
+        LOG.warn(
+            "{} is not responding: its {} clients are treated as disconnected",
+            silent,
+            clients.size());
         return release(silent, state.incarnation(silent) + 1, clients);
       }
     }

@@ -103,7 +103,8 @@ final class AppliedMark implements AutoCloseable {
     try {
       file.close();
     } catch (IOException e) {
-      LOG.debug("The file that records the last applied entry did not close cleanly: {}", e.toString());
+      LOG.debug(
+          "The file that records the last applied entry did not close cleanly: {}", e.toString());
     }
   }
 }

@@ -229,7 +229,8 @@ public final class ClusterControl {
     try {
       var cluster = Majority.of(self.presence(), peers.presentNow().values());
       if (!cluster.hasRoomWithout(member, log.status().voters())) {
-        throw new Refused("Without '" + member + "', the nodes with free disk space do not form a majority");
+        throw new Refused(
+            "Without '" + member + "', the nodes with free disk space do not form a majority");
       }
     } finally {
       changingVoters.unlock();

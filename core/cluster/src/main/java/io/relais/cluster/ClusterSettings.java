@@ -44,9 +44,7 @@ public record ClusterSettings(
 
   /// What an operator must write to get a type of log.
   static String settingFor(String logType) {
-    return logType.equals(Presence.OWN_LOG)
-        ? "no cluster.log"
-        : "a cluster.log of type " + logType;
+    return logType.equals(Presence.OWN_LOG) ? "no cluster.log" : "a cluster.log of type " + logType;
   }
 
   /// The address of a node that is found by a DNS name, as Kubernetes names the pods of a service.

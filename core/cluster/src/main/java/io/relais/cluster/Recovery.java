@@ -117,7 +117,8 @@ public final class Recovery {
           "This is a copy of a running member. Create an empty file named '%s' in its data directory, or its bridges, sources and sinks will compete with those of the cluster"
               .formatted(DataDirectory.ISOLATED));
     } else if (own.phase() != Membership.Phase.MEMBER && own.phase() != Membership.Phase.CREATING) {
-      notes.add("This node was not a full member of its cluster, so another node may have more data");
+      notes.add(
+          "This node was not a full member of its cluster, so another node may have more data");
     }
     if (target.members != null && !target.node.equals(own.node())) {
       notes.add(

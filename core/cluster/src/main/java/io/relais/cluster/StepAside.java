@@ -83,7 +83,8 @@ final class StepAside {
       LOG.info("The disk has room again, so this node catches up with the others");
       resume();
     } else if (now - sparedNanos > GRACE.toNanos()) {
-      LOG.warn("The other nodes with free disk space do not form a majority, so this node votes despite its full disk");
+      LOG.warn(
+          "The other nodes with free disk space do not form a majority, so this node votes despite its full disk");
       resume();
     } else if (phase == Phase.LEAVING && now - leftNanos >= LEAVING.toNanos()) {
       node.pauseLog(true);

@@ -254,7 +254,8 @@ final class AuthenticationSources implements AutoCloseable {
                   try {
                     Thread.sleep(UNTIL_CLOSED);
                   } catch (InterruptedException e) {
-                    LOG.debug("Closing the previous sources immediately, because the node is stopping");
+                    LOG.debug(
+                        "Closing the previous sources immediately, because the node is stopping");
                   }
                   Node.closeAll(old);
                 }));

@@ -114,10 +114,7 @@ public final class ConfigurationCalls {
         .of(NodeScope.CHOSEN)
         .handler(this::keys);
     operations
-        .get(
-            "/api/v1/configuration/warnings",
-            Role.OPERATOR,
-            "List configuration warnings")
+        .get("/api/v1/configuration/warnings", Role.OPERATOR, "List configuration warnings")
         .gives(ConfigurationWarnings.class)
         .of(NodeScope.CHOSEN)
         .handler(unused -> new ConfigurationWarnings(review.currentWarnings()));

@@ -42,7 +42,9 @@ record StartupConfiguration(
     Stored stored = LiveConfiguration.stored(given.schema(), store, keyring);
     for (String key : LiveConfiguration.leftOut(stored, store)) {
       LOG.warn(
-          "Ignoring a setting made through the API: {} {}", key, given.schema().problemWithSharing(key));
+          "Ignoring a setting made through the API: {} {}",
+          key,
+          given.schema().problemWithSharing(key));
     }
     try {
       Loaded loaded = stored == Stored.NONE ? given : given.withStored(stored);

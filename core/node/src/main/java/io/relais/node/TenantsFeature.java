@@ -146,7 +146,9 @@ final class TenantsFeature implements Feature {
     meters.gauge(
         "sessions", "Persistent sessions of a tenant, on all nodes", tenant.stored().sessions());
     meters.gauge(
-        "stored.bytes", "Size of a tenant's stored messages, on all nodes", tenant.stored().bytes());
+        "stored.bytes",
+        "Size of a tenant's stored messages, on all nodes",
+        tenant.stored().bytes());
     meters.counter(
         "messages.received",
         "Messages from the clients of a tenant",
@@ -158,7 +160,9 @@ final class TenantsFeature implements Feature {
         "Payload bytes received from a tenant's clients",
         tenant.count(Tenant.Count.RECEIVED_BYTES));
     meters.counter(
-        "sent.bytes", "Payload bytes sent to a tenant's clients", tenant.count(Tenant.Count.SENT_BYTES));
+        "sent.bytes",
+        "Payload bytes sent to a tenant's clients",
+        tenant.count(Tenant.Count.SENT_BYTES));
   }
 
   private List<LimitCount> limits() {

@@ -223,7 +223,8 @@ final class Fields {
         int stop = bytesEnd(a, at, end, 2, what);
         if (unsignedShort(a, at) == 0) {
           if (property == Property.TOPIC_ALIAS) { // [MQTT-3.3.2-8]
-            throw new MalformedPacket(TOPIC_ALIAS_INVALID, "TOPIC_ALIAS is 0; it must be 1 to 65,535");
+            throw new MalformedPacket(
+                TOPIC_ALIAS_INVALID, "TOPIC_ALIAS is 0; it must be 1 to 65,535");
           }
           if (property == Property.RECEIVE_MAXIMUM) {
             throw protocolError("RECEIVE_MAXIMUM is 0; it must be 1 to 65,535");
@@ -249,7 +250,8 @@ final class Fields {
         int stop = stringEnd(a, at, end, what); // [MQTT-3.3.2-13] [MQTT-3.3.2-19]
         if (property == Property.RESPONSE_TOPIC) {
           if (stop == at + 2) { // [MQTT-4.7.3-1]
-            throw protocolError("RESPONSE_TOPIC is empty; a topic must have at least one character");
+            throw protocolError(
+                "RESPONSE_TOPIC is empty; a topic must have at least one character");
           }
           checkNoWildcard(a, at + 2, stop, PROTOCOL_ERROR, what); // [MQTT-3.3.2-14]
         }

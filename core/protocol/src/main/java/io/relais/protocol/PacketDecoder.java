@@ -309,7 +309,8 @@ public final class PacketDecoder {
     int flags = in.unsignedByte("The Connect Flags");
     if ((flags & 0x01) != 0 && !lenient) { // [MQTT-3.1.2-3] [v3:MQTT-3.1.2-3] [MQIsdp-7]
       throw malformed(
-          "Bit 0 of the Connect Flags (0x%02X) is 1; it is reserved and must be 0".formatted(flags));
+          "Bit 0 of the Connect Flags (0x%02X) is 1; it is reserved and must be 0"
+              .formatted(flags));
     }
     int keepAlive = in.unsignedShort("The Keep Alive");
     Properties properties =
@@ -321,13 +322,15 @@ public final class PacketDecoder {
       throw new MalformedPacket( // [v3:MQTT-3.1.3-7] [v3:MQTT-3.1.3-8] [MQIsdp-2]
           ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
           "The Client Identifier is empty, which MQTT %s %s"
-              .formatted(v.label(), lenient ? "does not allow" : "allows only with Clean Session 1"));
+              .formatted(
+                  v.label(), lenient ? "does not allow" : "allows only with Clean Session 1"));
     }
     Packet.Will will = will(v, from, flags, in);
     boolean hasUsername = (flags & 0x80) != 0;
     boolean hasPassword = (flags & 0x40) != 0;
     if (hasPassword && !hasUsername && !v.isV5()) { // [v3:MQTT-3.1.2-22]
-      throw malformed("The Password Flag is 1 but the User Name Flag is 0; in MQTT 3.x, a password requires a user name");
+      throw malformed(
+          "The Password Flag is 1 but the User Name Flag is 0; in MQTT 3.x, a password requires a user name");
     }
     // [MQIsdp-6]: strings may be missing although their flags are set. The Remaining Length
     // decides. [MQTT-3.1.2-17] [MQTT-3.1.2-19] [v3:MQTT-3.1.2-19] [v3:MQTT-3.1.2-21]
@@ -508,7 +511,8 @@ public final class PacketDecoder {
           : malformed("The requested QoS is 3; it must be 0, 1 or 2");
     }
     if (retainHandling == 3) {
-      throw protocolError("The Retain Handling in the Subscription Options is 3; it must be 0 to 2");
+      throw protocolError(
+          "The Retain Handling in the Subscription Options is 3; it must be 0 to 2");
     }
     boolean noLocal = v.isV5() && (options & 0x04) != 0;
     if (noLocal && filter.startsWith(SubscriptionFilter.SHARE_PREFIX)) { // [MQTT-3.8.3-4]
@@ -533,7 +537,8 @@ public final class PacketDecoder {
             case MQTT_5 -> true;
           };
       if (!known) {
-        throw malformed("SUBACK in MQTT %s does not allow code 0x%02X".formatted(v.label(), reason.code()));
+        throw malformed(
+            "SUBACK in MQTT %s does not allow code 0x%02X".formatted(v.label(), reason.code()));
       }
       reasons.add(reason);
     }

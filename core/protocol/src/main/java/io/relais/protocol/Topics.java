@@ -42,10 +42,12 @@ public final class Topics {
       boolean begins = i == 0 || filter.charAt(i - 1) == '/';
       boolean ends = i == filter.length() - 1 || filter.charAt(i + 1) == '/';
       if (!begins || !ends) { // [MQTT-4.7.1-1] [MQTT-4.7.1-2] [v3:MQTT-4.7.1-2] [v3:MQTT-4.7.1-3]
-        return "'%c' must occupy a whole level of a filter, but is only part of a level at index %d".formatted(c, i);
+        return "'%c' must occupy a whole level of a filter, but is only part of a level at index %d"
+            .formatted(c, i);
       }
       if (c == '#' && i != filter.length() - 1) { // [MQTT-4.7.1-1] [v3:MQTT-4.7.1-2]
-        return "'#' must be the last level of a filter, but more levels follow the '#' at index " + i;
+        return "'#' must be the last level of a filter, but more levels follow the '#' at index "
+            + i;
       }
     }
     return null;

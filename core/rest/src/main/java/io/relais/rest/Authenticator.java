@@ -37,7 +37,8 @@ final class Authenticator {
     }
     Caller caller = callers.apply(token);
     if (caller == null) {
-      throw ApiException.unauthorized("This token or API key is unknown or has expired; sign in again");
+      throw ApiException.unauthorized(
+          "This token or API key is unknown or has expired; sign in again");
     }
     return caller;
   }

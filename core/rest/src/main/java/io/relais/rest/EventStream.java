@@ -106,7 +106,9 @@ public final class EventStream implements AutoCloseable {
       if (!call.holds()) {
         send(
             "end",
-            Map.of("reason", "the token or API key has expired, or no longer has access to this stream"));
+            Map.of(
+                "reason",
+                "the token or API key has expired, or no longer has access to this stream"));
         return false;
       }
     }

@@ -89,7 +89,8 @@ public final class Relais implements Broker, AutoCloseable {
         };
     try {
       if (!hasAdmin && loaded.configuration().acme() != null) {
-        throw new IOException("The acme section needs the dashboard, which obtains the certificate");
+        throw new IOException(
+            "The acme section needs the dashboard, which obtains the certificate");
       }
       node =
           Node.start(

@@ -147,7 +147,8 @@ public final class RelaisExtension
     if (message == null) {
       String which = inbox.hasTaken(filter) ? "further message" : "message";
       throw failure(
-          "No %s to '%s' arrived within %s.".formatted(which, filter, Units.duration(within)), filter);
+          "No %s to '%s' arrived within %s.".formatted(which, filter, Units.duration(within)),
+          filter);
     }
     return message;
   }
@@ -197,7 +198,9 @@ public final class RelaisExtension
       Relais node = node(index);
       text.append(count == 1 ? "\n" : "\nNode %d:\n".formatted(index));
       text.append(
-          (node.isRunning() ? node.explain(filter) : "The node is not running.").indent(2).stripTrailing());
+          (node.isRunning() ? node.explain(filter) : "The node is not running.")
+              .indent(2)
+              .stripTrailing());
     }
     return new AssertionError(text.toString());
   }

@@ -83,7 +83,8 @@ final class CertsCommand implements Runnable {
 
   @Option(
       names = "--rsa",
-      description = "Create RSA keys, for devices without elliptic curve support, like older Tasmota versions.")
+      description =
+          "Create RSA keys, for devices without elliptic curve support, like older Tasmota versions.")
   boolean rsa;
 
   @Option(names = "--force", description = "Overwrite existing files.")

@@ -81,7 +81,8 @@ final class NodeCertificates {
               .formatted(dir.resolve(TRUSTED)));
     }
     write(TRUSTED, kept().certificatePem());
-    out.println(dir.resolve(TRUSTED) + " now contains only the new CA. Give this file to all nodes.");
+    out.println(
+        dir.resolve(TRUSTED) + " now contains only the new CA. Give this file to all nodes.");
   }
 
   private CertificateAuthority newAuthority(String stillTrusted) throws IOException {

@@ -57,7 +57,9 @@ final class RecoverCommand implements Callable<Integer> {
     out.println(
         recovered.lastEntry() <= 0
             ? "Kept everything this node had applied:"
-            : "Kept all of this node's data, up to entry " + recovered.lastEntry() + " of the log:");
+            : "Kept all of this node's data, up to entry "
+                + recovered.lastEntry()
+                + " of the log:");
     StoreCommand.print(recovered.checked(), out);
     out.println();
     recovered.notes().forEach(note -> out.println(note + "."));

@@ -300,7 +300,8 @@ final class StoreCommand implements Runnable {
               names = "--account",
               paramLabel = "NAME",
               defaultValue = "admin",
-              description = "Account to reset. Default: admin, which is created if it does not exist.")
+              description =
+                  "Account to reset. Default: admin, which is created if it does not exist.")
           String account)
       throws IOException, InterruptedException {
     var reset = new PasswordReset(directory.path(), account);

@@ -270,7 +270,8 @@ final class Cloud {
     lines.addAll(notes);
     if (names.stream().anyMatch(name -> !had(name))) {
       lines.add("Then the manager installs the broker on the new machines.");
-      lines.add("Your cloud provider charges for machines until you remove them or destroy the group.");
+      lines.add(
+          "Your cloud provider charges for machines until you remove them or destroy the group.");
     }
     if (steps.isDry) {
       lines.forEach(steps.dialog::tell);
@@ -390,7 +391,7 @@ final class Cloud {
         throw new IOException(
             e.getMessage()
                 + "\nThe resources that Terraform created still exist, and may cost money. `relais manager"
-                    + " destroy` deletes them all.",
+                + " destroy` deletes them all.",
             e);
       }
     } else if (!steps.isDry) {

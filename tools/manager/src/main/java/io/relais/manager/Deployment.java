@@ -124,8 +124,7 @@ final class Deployment {
     for (Installation one : fleet.all) {
       if (!isCurrent(one)) {
         throw new IOException(
-            one.name()
-                + " does not match the group's file; run `relais manager apply` first");
+            one.name() + " does not match the group's file; run `relais manager apply` first");
       }
     }
   }
@@ -133,7 +132,8 @@ final class Deployment {
   /// Returns when the running nodes use them for new connections.
   void writeCertificates(String what) throws IOException {
     steps.each(fleet.all, one -> steps.step(one, what, () -> one.configure(release(one))));
-    steps.step("wait until the nodes have loaded the certificates", () -> steps.pause(READS_FILES_EACH));
+    steps.step(
+        "wait until the nodes have loaded the certificates", () -> steps.pause(READS_FILES_EACH));
   }
 
   private String program() {
@@ -240,7 +240,9 @@ final class Deployment {
       }
       fleet.undrain();
       steps.step(
-          fleet.all.size() == 1 ? "send a test message" : "send a test message between every pair of nodes",
+          fleet.all.size() == 1
+              ? "send a test message"
+              : "send a test message between every pair of nodes",
           () -> {
             fleet.awaitReady(fleet.all);
             Probes.exchangeMessages(fleet.all, steps);

@@ -74,7 +74,7 @@ public record Group(
             "the variable '"
                 + name
                 + "' would put a secret into the group's file; pass it through the provider's environment"
-                    + " variables");
+                + " variables");
       }
     }
   }

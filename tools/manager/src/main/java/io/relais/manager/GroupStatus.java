@@ -51,7 +51,8 @@ public record GroupStatus(
       } catch (IOException e) {
         problem = e.getMessage() + (state.equals("unreachable") ? ifUnreachable : "");
       } catch (ApiFailure e) {
-        problem = "its API rejected the manager's request; run `relais manager apply`. " + e.getMessage();
+        problem =
+            "its API rejected the manager's request; run `relais manager apply`. " + e.getMessage();
       }
       Instance instance = one.instance;
       return new Entry(

@@ -288,7 +288,8 @@ public final class ManagedGroup implements AutoCloseable {
         > group().instances().size()) {
       steps.step("wait until ready", () -> fleet.awaitReady(chosen));
     } else {
-      steps.dialog.tell("The cluster serves clients when more than half of its instances are running.");
+      steps.dialog.tell(
+          "The cluster serves clients when more than half of its instances are running.");
     }
   }
 
@@ -448,9 +449,11 @@ public final class ManagedGroup implements AutoCloseable {
           one -> uninstall(one, keepData));
     }
     if (keepData) {
-      steps.dialog.tell("The data and the group are kept. Run `relais manager install` to reinstall the group.");
+      steps.dialog.tell(
+          "The data and the group are kept. Run `relais manager install` to reinstall the group.");
       if (group().provider().isCloud()) {
-        steps.dialog.tell("The machines are also kept, and your cloud provider still charges for them.");
+        steps.dialog.tell(
+            "The machines are also kept, and your cloud provider still charges for them.");
       }
       return;
     }

@@ -75,7 +75,7 @@ public enum OtherBroker {
                     "'"
                         + image
                         + "' is not an EMQX or Mosquitto image, like emqx/emqx:5.0.9 or"
-                            + " eclipse-mosquitto:2. For Relais in a container, use --software docker"));
+                        + " eclipse-mosquitto:2. For Relais in a container, use --software docker"));
   }
 
   /// Its version reads like `emqx-5.0.9`.

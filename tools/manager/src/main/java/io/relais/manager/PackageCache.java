@@ -163,7 +163,8 @@ final class PackageCache {
       return Path.of(result.orFail().strip());
     } catch (IOException e) {
       throw new IOException(
-          e.getMessage() + "\nThis machine cannot build the package; specify one with --package FILE",
+          e.getMessage()
+              + "\nThis machine cannot build the package; specify one with --package FILE",
           e);
     }
   }

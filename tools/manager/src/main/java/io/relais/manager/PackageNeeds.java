@@ -86,7 +86,8 @@ record PackageNeeds(@Nullable String processor, int glibcMinor) {
       return new PackageNeeds(configuration.required("architecture").asString(), 0);
     } catch (JacksonException e) {
       throw new IOException(
-          "the image does not declare its CPU architecture; use an image built by `relais package --image`", e);
+          "the image does not declare its CPU architecture; use an image built by `relais package --image`",
+          e);
     }
   }
 }

@@ -84,7 +84,8 @@ record Preflight(GroupFiles files, Group group, PackageCache packages, String ow
             "the package has no Java runtime, so it cannot run in a container; specify a full archive or"
                 + " an image with --package FILE");
       }
-      return List.of("warning: the package has no Java runtime, so the machines must come with Java 25");
+      return List.of(
+          "warning: the package has no Java runtime, so the machines must come with Java 25");
     }
     for (ScalewayPlan.Machine machine : machines) {
       if (!machine.processor().equals(processor)) {

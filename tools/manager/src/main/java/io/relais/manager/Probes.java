@@ -85,7 +85,8 @@ final class Probes {
                 return arrive(allArrived);
               });
       if (!arrived) {
-        throw new IOException("no message was delivered from " + String.join(", ", missing) + problem.get());
+        throw new IOException(
+            "no message was delivered from " + String.join(", ", missing) + problem.get());
       }
     } finally {
       listeners.forEach(Thread::interrupt);
@@ -162,7 +163,8 @@ final class Probes {
       socket.setSSLParameters(parameters);
       return socket;
     } catch (GeneralSecurityException e) {
-      throw new IOException("the certificate authority for devices is damaged; restore it from a backup", e);
+      throw new IOException(
+          "the certificate authority for devices is damaged; restore it from a backup", e);
     }
   }
 }

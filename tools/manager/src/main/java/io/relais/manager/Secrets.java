@@ -129,7 +129,7 @@ final class Secrets {
       throw new IOException(
           files.devicesAuthority()
               + " is missing, and devices trust no other CA; restore the file. To create a new CA instead,"
-                  + " also delete the old CA's private key");
+              + " also delete the old CA's private key");
     }
     return kept == null ? newAuthority(FOR_DEVICES) : kept;
   }

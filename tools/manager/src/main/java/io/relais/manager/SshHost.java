@@ -203,7 +203,8 @@ final class SshHost implements Host {
             script.limit(),
             lines);
     if (result.code() == FAILURE_OF_SSH) {
-      throw new IOException("the connection to " + destination + " was lost. " + result.err().strip());
+      throw new IOException(
+          "the connection to " + destination + " was lost. " + result.err().strip());
     }
     return result;
   }
@@ -283,7 +284,7 @@ final class SshHost implements Host {
       throw new IOException(
           destination
               + " does not allow SSH tunnels, which the manager needs for the API. Set 'AllowTcpForwarding"
-                  + " local' in its sshd_config");
+              + " local' in its sshd_config");
     }
     return near;
   }

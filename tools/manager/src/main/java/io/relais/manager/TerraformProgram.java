@@ -151,7 +151,7 @@ final class TerraformProgram {
     if (words.matches(".*(quota|out of stock).*")) {
       return errors
           + "\nYour quota or the cloud's capacity is exhausted. Raise the quota in the cloud's console,"
-              + " choose another machine type in the group's file, or remove the instance.";
+          + " choose another machine type in the group's file, or remove the instance.";
     }
     if (words.matches(
         ".*(authenticat|unauthorized|credential|(access|secret) key|insufficient permission|project.?id).*")) {

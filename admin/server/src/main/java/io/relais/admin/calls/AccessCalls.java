@@ -93,7 +93,10 @@ public final class AccessCalls {
         .givesPageOf(Key.class)
         .handler(this::keys);
     operations
-        .post("/api/v1/keys", Role.ADMINISTRATOR, "Create an API key; only this response contains the key")
+        .post(
+            "/api/v1/keys",
+            Role.ADMINISTRATOR,
+            "Create an API key; only this response contains the key")
         .takes(Key.class)
         .gives(Key.class)
         .creates()

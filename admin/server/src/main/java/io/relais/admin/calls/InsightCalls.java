@@ -97,10 +97,7 @@ public final class InsightCalls {
         .of(NodeScope.paged(Topic.class, ListOrder.ascending(Topic::filter, Sums::of)))
         .handler(this::filters);
     operations
-        .get(
-            "/api/v1/delayed",
-            Role.OPERATOR,
-            "List delayed messages, in order of arrival")
+        .get("/api/v1/delayed", Role.OPERATOR, "List delayed messages, in order of arrival")
         .givesPageOf(DelayedMessage.class)
         .handler(this::delayed);
     operations

@@ -86,7 +86,10 @@ public final class MessageCalls {
         .query("filter", String.class, "Topic filter; required")
         .requires("filter")
         .query("qos", int.class, "Maximum QoS; default 2")
-        .query("decode", boolean.class, "Whether binary payloads are also returned as JSON, in `decoded`")
+        .query(
+            "decode",
+            boolean.class,
+            "Whether binary payloads are also returned as JSON, in `decoded`")
         .givesOther("text/event-stream")
         .does(this::subscribe);
     operations

@@ -69,9 +69,7 @@ public final class TraceCalls {
         .handler(this::one);
     operations
         .get(
-            "/api/v1/traces/{name}/download",
-            Role.OPERATOR,
-            "Download a trace, one line per entry")
+            "/api/v1/traces/{name}/download", Role.OPERATOR, "Download a trace, one line per entry")
         .query("format", String.class, "json (a TimelineEntry on each line) or text; default json")
         .givesOther("application/x-ndjson")
         .byNode()

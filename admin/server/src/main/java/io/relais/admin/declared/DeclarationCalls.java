@@ -122,7 +122,8 @@ public final class DeclarationCalls {
     byte[] bytes = call.exchange().getRequestBody().readNBytes(BYTES_MAX + 1);
     if (bytes.length > BYTES_MAX) {
       throw ApiException.invalid(
-          "body", "is larger than 4 MiB, which is about 25,000 users; use a database for more users");
+          "body",
+          "is larger than 4 MiB, which is about 25,000 users; use a database for more users");
     }
     String wrong = "The body must be a JSON object with sections like users";
     try {

@@ -61,11 +61,7 @@ public final class Metrics {
                     .description("Connections that a listener refused before the MQTT handshake")
                     .tags("reason", reason)
                     .register(registry));
-    gauge(
-        "clients.connected",
-        "Connected clients",
-        broker,
-        b -> b.clients().connectedCount());
+    gauge("clients.connected", "Connected clients", broker, b -> b.clients().connectedCount());
     gauge("sessions", "Stored sessions", broker, b -> b.store().sizes().sessions());
     gauge(
         "subscriptions.kept",

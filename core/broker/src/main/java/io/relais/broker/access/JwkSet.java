@@ -168,7 +168,8 @@ final class JwkSet implements TokenKeys {
     HttpResponse<String> answer =
         WebService.fetchJson(http, url, HttpRequest.newBuilder(), TIMEOUT, BYTES_MAX);
     if (answer.statusCode() != 200) {
-      throw new IOException("the server responded with status " + answer.statusCode() + ", not 200");
+      throw new IOException(
+          "the server responded with status " + answer.statusCode() + ", not 200");
     }
     return answer.body();
   }
@@ -206,10 +207,7 @@ final class JwkSet implements TokenKeys {
       throw new IOException("all its keys are malformed or of an unknown type");
     }
     if (damaged > 0 && keys == null) {
-      LOG.warn(
-          "Ignoring {} keys from {} that are malformed or of an unknown type",
-          damaged,
-          where);
+      LOG.warn("Ignoring {} keys from {} that are malformed or of an unknown type", damaged, where);
     }
     return List.copyOf(usable);
   }

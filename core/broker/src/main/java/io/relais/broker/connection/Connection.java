@@ -368,7 +368,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private static MalformedPacket fromServer(Packet packet) {
-    return new MalformedPacket(ReasonCode.PROTOCOL_ERROR, "Only a server may send " + packet.type());
+    return new MalformedPacket(
+        ReasonCode.PROTOCOL_ERROR, "Only a server may send " + packet.type());
   }
 
   private void answerAndReadOn(Packet answer) {
@@ -382,7 +383,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
     long expiry = said.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, -1);
     if (expiry > 0 && session.expirySeconds() == 0) {
       throw new MalformedPacket(
-          ReasonCode.PROTOCOL_ERROR, "DISCONNECT sets a session expiry, but the session expiry in CONNECT was 0");
+          ReasonCode.PROTOCOL_ERROR,
+          "DISCONNECT sets a session expiry, but the session expiry in CONNECT was 0");
     }
     long most = services.settings().limits().sessionExpiry().toSeconds();
     life.onDisconnect(said.reason(), Math.min(expiry, most));

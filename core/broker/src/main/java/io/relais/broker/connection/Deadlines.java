@@ -168,7 +168,8 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
       // [MQTT-3.1.2-22]
       connection
           .life()
-          .disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing was received for 1.5 times the keep-alive");
+          .disconnect(
+              ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing was received for 1.5 times the keep-alive");
     }
   }
 

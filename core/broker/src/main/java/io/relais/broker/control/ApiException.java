@@ -44,9 +44,7 @@ public class ApiException extends RuntimeException {
 
   public static ApiException invalid(List<FieldError> errors) {
     String detail =
-        errors.size() == 1
-            ? errors.getFirst().sentence()
-            : errors.size() + " fields are invalid";
+        errors.size() == 1 ? errors.getFirst().sentence() : errors.size() + " fields are invalid";
     return new ApiException(400, TYPES + "invalid", "Invalid request", detail, errors, Map.of());
   }
 

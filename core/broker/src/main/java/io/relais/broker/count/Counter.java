@@ -22,7 +22,8 @@ public enum Counter {
   SUBSCRIPTIONS_MADE("Subscriptions created or resumed by connected clients"),
   SUBSCRIPTIONS_ENDED("Subscriptions that have ended, or whose client has disconnected"),
   SHARED_SUBSCRIPTIONS_MADE("Shared subscriptions created or resumed by connected clients"),
-  SHARED_SUBSCRIPTIONS_ENDED("Shared subscriptions that have ended, or whose client has disconnected"),
+  SHARED_SUBSCRIPTIONS_ENDED(
+      "Shared subscriptions that have ended, or whose client has disconnected"),
   REFUSED_CONNECTS("Clients that were refused, for any reason"),
   BANNED_CONNECTS("Clients that were refused because of a ban"),
   DENIED_CONNECTS("Clients whose client ID was denied by the access rules or their token"),

@@ -208,7 +208,8 @@ public final class ClientEvents {
     try {
       loop.eventLoop().execute(() -> publish(drop, loop));
     } catch (RejectedExecutionException e) {
-      LOG.debug("A dropped message was not reported, because the broker is stopping: {}", e.toString());
+      LOG.debug(
+          "A dropped message was not reported, because the broker is stopping: {}", e.toString());
     }
   }
 

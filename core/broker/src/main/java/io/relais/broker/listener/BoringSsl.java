@@ -72,7 +72,10 @@ final class BoringSsl {
         ((OpenSslSessionContext) own.sessionContext()).setTicketKeys();
       }
     } catch (IOException e) {
-      LOG.info("listener {}: the JDK handles the TLS that BoringSSL cannot: {}", listener, e.getMessage());
+      LOG.info(
+          "listener {}: the JDK handles the TLS that BoringSSL cannot: {}",
+          listener,
+          e.getMessage());
     }
   }
 

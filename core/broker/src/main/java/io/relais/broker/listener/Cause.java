@@ -125,8 +125,7 @@ public record Cause(String why, String advice, @Nullable String clientId) {
     return switch (expected) {
       case PROXY -> "Connect through the proxy, and configure the proxy to send a PROXY header.";
       case TLS -> USE_TLS;
-      case HTTP ->
-          "Use a ws:// or wss:// address, or the port of a plain MQTT listener.";
+      case HTTP -> "Use a ws:// or wss:// address, or the port of a plain MQTT listener.";
       case MQTT ->
           "WebSocket and the dashboard use other ports; `relais ctl listeners` lists the MQTT ports.";
     };

@@ -222,7 +222,8 @@ public final class Listener implements AutoCloseable {
     }
     ChannelFuture bind = bootstrap.bind(NetUtil.LOCALHOST6, at.getPort()).awaitUninterruptibly();
     if (!bind.isSuccess()) {
-      LOG.debug("listener {}: not listening on ::1: {}", settings.name(), String.valueOf(bind.cause()));
+      LOG.debug(
+          "listener {}: not listening on ::1: {}", settings.name(), String.valueOf(bind.cause()));
       return null;
     }
     return bind.channel();

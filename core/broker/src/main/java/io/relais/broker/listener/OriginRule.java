@@ -49,7 +49,9 @@ final class OriginRule {
       Page page = page(star < 0 ? text : text.replace("://*:", "://any:"));
       if (page == null) {
         throw new IllegalArgumentException(
-            "allowed origin '" + text + "' must be of the form https://host or https://host:port, or *");
+            "allowed origin '"
+                + text
+                + "' must be of the form https://host or https://host:port, or *");
       }
       if (star < 0) {
         pages.add(page);

@@ -141,7 +141,8 @@ public final class RefusalLog {
       case TOPIC_NAME_INVALID -> "Use a will topic without +, # or control characters.";
       case QOS_NOT_SUPPORTED -> "Lower the QoS of its will, or raise mqtt.max-qos.";
       case USE_ANOTHER_SERVER, SERVER_MOVED -> "Give it the addresses of the other servers.";
-      case SERVER_UNAVAILABLE -> "It can try again later. `relais ctl alarms` shows what is failing.";
+      case SERVER_UNAVAILABLE ->
+          "It can try again later. `relais ctl alarms` shows what is failing.";
       case CLIENT_IDENTIFIER_NOT_VALID -> "Give it another client ID.";
       case SERVER_BUSY, SERVER_SHUTTING_DOWN, CONNECTION_RATE_EXCEEDED -> "It can try again later.";
       default -> "Compare its settings with the limits of this node.";

@@ -20,8 +20,7 @@ final class TlsCauses {
 
   static final Cause LEFT =
       new Cause(
-          "it aborted the TLS handshake after receiving this listener's certificate",
-          CHECK_NAME);
+          "it aborted the TLS handshake after receiving this listener's certificate", CHECK_NAME);
   static final Cause SLOW =
       new Cause("the TLS handshake took too long", "If it is slow, raise handshake-timeout.");
   static final Cause OTHER =

@@ -43,7 +43,8 @@ final class UnixPath {
     }
     try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
       throw new IOException(
-          "another process is using the socket" + (probe.isConnected() ? ", which accepts connections" : ""));
+          "another process is using the socket"
+              + (probe.isConnected() ? ", which accepts connections" : ""));
     } catch (ConnectException e) { // refused: its process is gone
       Files.delete(path);
       LOG.info("Removed {}, which a stopped process had left behind", path);

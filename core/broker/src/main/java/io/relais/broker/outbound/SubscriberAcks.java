@@ -99,6 +99,7 @@ public final class SubscriberAcks {
   private static MalformedPacket wrongAck(PacketType ack, int packetId, int qos) {
     return new MalformedPacket(
         ReasonCode.PROTOCOL_ERROR,
-        "%s arrived for packet ID %d, which belongs to a QoS %d message".formatted(ack, packetId, qos));
+        "%s arrived for packet ID %d, which belongs to a QoS %d message"
+            .formatted(ack, packetId, qos));
   }
 }

@@ -151,7 +151,9 @@ public final class PublishTracing {
       return "no rule matches, so this is denied";
     }
     if (decision.index() < 0) {
-      return all.isEmpty() ? NO_RULES : "there are no rules for this action, so everybody may publish";
+      return all.isEmpty()
+          ? NO_RULES
+          : "there are no rules for this action, so everybody may publish";
     }
     Rule rule = all.get(decision.index());
     return "rule %d of %d decides%s: %s %s%s"

@@ -218,7 +218,8 @@ class JwkSetTest {
       assertThat(answer)
           .isEqualTo(
               new Answer.Refuse(
-                  ReasonCode.SERVER_UNAVAILABLE, "cannot fetch the token signing keys from " + url()));
+                  ReasonCode.SERVER_UNAVAILABLE,
+                  "cannot fetch the token signing keys from " + url()));
     }
   }
 

@@ -133,7 +133,8 @@ class RevocationListsTest {
       assertThat(letsIn(trial, good)).isFalse();
       assertThat(warnings()).hasSize(1);
       assertThat(warnings().getFirst())
-          .contains(crl() + ": the revocation list from CN=Tests expired at " + truncated(yesterday));
+          .contains(
+              crl() + ": the revocation list from CN=Tests expired at " + truncated(yesterday));
       Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow, stolen)));
 
       await().atMost(10, SECONDS).until(() -> letsIn(trial, good));

@@ -114,7 +114,8 @@ public final class LogCursor implements AutoCloseable {
       long nowNanos = clock.nanos();
       if (nowNanos - heardNanos > server.timeout().toNanos()) {
         throw new IOException(
-            "No record has arrived from %s for %d ms".formatted(server, server.timeout().toMillis()));
+            "No record has arrived from %s for %d ms"
+                .formatted(server, server.timeout().toMillis()));
       }
       fetched.addAll(connection.read());
       heardNanos = fetched.isEmpty() ? heardNanos : nowNanos;

@@ -48,7 +48,8 @@ public interface Directory {
   /// What the server says about a user.
   sealed interface Finding {
     /// Servers often ignore case and trailing spaces, but access rules and bans do not.
-    Finding OTHER_SPELLING = new Wrong("the user name does not exactly match the name in the directory");
+    Finding OTHER_SPELLING =
+        new Wrong("the user name does not exactly match the name in the directory");
 
     record Unknown() implements Finding {}
 

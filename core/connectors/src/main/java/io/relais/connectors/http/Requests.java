@@ -156,7 +156,8 @@ public final class Requests implements HttpSender {
 
   private URI reachable(URI url) throws IOException {
     if (url.toString().startsWith(Secret.MISSING)) {
-      throw new IOException("The node lacks the encryption key for the stored URL; enter the URL again");
+      throw new IOException(
+          "The node lacks the encryption key for the stored URL; enter the URL again");
     }
     try {
       return Urls.forHttpClient(url);

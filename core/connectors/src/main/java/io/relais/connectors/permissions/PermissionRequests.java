@@ -99,7 +99,8 @@ final class PermissionRequests {
       throws IOException {
     long now = clock.nanos();
     if (Math.min(now - queuedNanos, now - lastResponseNanos) > timeout.toNanos()) {
-      throw new IOException("it has not responded to any request for " + timeout.toMillis() + " ms");
+      throw new IOException(
+          "it has not responded to any request for " + timeout.toMillis() + " ms");
     }
     if (!isBackground && now - queuedNanos > WAIT_MAX.toNanos()) {
       throw new IOException(

@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
 /// Topics that cross a bridge, like a line `topic` of Mosquitto.
 @NullMarked
 public record BridgeTopicConfiguration(
-    @Key("Topic filter, appended to each prefix. If omitted, the two prefixes are used as complete topics.")
+    @Key(
+            "Topic filter, appended to each prefix. If omitted, the two prefixes are used as complete topics.")
         @Nullable String filter,
-    @Key(value = "`out` sends messages to the remote broker; `in` receives messages from it.", defaultValue = "out")
+    @Key(
+            value = "`out` sends messages to the remote broker; `in` receives messages from it.",
+            defaultValue = "out")
         Direction direction,
     @Key(
             value =
@@ -38,7 +41,9 @@ public record BridgeTopicConfiguration(
 
   private static void check(Violations violations, String key, String prefix, String filter) {
     violations.require(
-        prefix.matches("[^+#]*"), key, "contains a wildcard; wildcards are only allowed in the filter");
+        prefix.matches("[^+#]*"),
+        key,
+        "contains a wildcard; wildcards are only allowed in the filter");
     String whole = prefix + filter;
     String problem =
         whole.matches("\\$(share|queue|replay|exclusive)/.*")

@@ -89,7 +89,9 @@ public record GuardedAuthenticator(
   private Answer refusal(String why) {
     return new Answer.Refuse(
         ReasonCode.BAD_USER_NAME_OR_PASSWORD,
-        guard.name().equals(HostExtensions.NAME) ? why : why + ", according to the plugin " + guard.name());
+        guard.name().equals(HostExtensions.NAME)
+            ? why
+            : why + ", according to the plugin " + guard.name());
   }
 
   @Override

@@ -55,7 +55,8 @@ public final class PeerKeyExchange implements KeyExchange {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("The node was stopped before it received the encryption key for its secrets", e);
+      throw new IOException(
+          "The node was stopped before it received the encryption key for its secrets", e);
     }
     return exchange;
   }

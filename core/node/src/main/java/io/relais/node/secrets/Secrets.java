@@ -187,7 +187,8 @@ public final class Secrets {
     try {
       keyring.add(added);
     } catch (IOException e) {
-      throw ApiException.unavailable("Cannot store the encryption key for secrets: " + e.getMessage());
+      throw ApiException.unavailable(
+          "Cannot store the encryption key for secrets: " + e.getMessage());
     }
     if (exchange.run() == KeyExchange.Reach.MINORITY) {
       throw ApiException.unavailable(

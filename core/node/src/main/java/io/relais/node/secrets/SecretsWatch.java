@@ -43,7 +43,8 @@ public final class SecretsWatch implements Worker.Task {
     try {
       maintained = secrets.maintain() ? version : null;
     } catch (ApiException e) {
-      LOG.warn("The stored secrets are not yet encrypted with the intended key: {}", e.getMessage());
+      LOG.warn(
+          "The stored secrets are not yet encrypted with the intended key: {}", e.getMessage());
     }
     if (keys != secrets.keyCount()) {
       keys = secrets.keyCount();

@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The certificate that a node gets from an authority like Let's Encrypt (RFC 8555).
 public record AcmeConfiguration(
-    @Key("Domain names in the certificate, at most 25. A wildcard like `*.example.com` requires `dns-hook`.")
+    @Key(
+            "Domain names in the certificate, at most 25. A wildcard like `*.example.com` requires `dns-hook`.")
         List<String> domains,
-    @Key("Email address at which the certificate authority (CA) can contact you.") @Nullable String email,
+    @Key("Email address at which the certificate authority (CA) can contact you.")
+        @Nullable String email,
     @Key(
             value = "URL of the CA's ACME directory.",
             defaultValue = "https://acme-v02.api.letsencrypt.org/directory")
@@ -64,7 +66,8 @@ public record AcmeConfiguration(
             .distinct()
             .toList();
     Violations violations = new Violations();
-    violations.require(!domains.isEmpty(), "domains", "is empty; add a domain, like mqtt.example.com");
+    violations.require(
+        !domains.isEmpty(), "domains", "is empty; add a domain, like mqtt.example.com");
     violations.entries("domains", domains.size(), DOMAINS_MAX);
     for (String domain : domains) {
       violations.require(

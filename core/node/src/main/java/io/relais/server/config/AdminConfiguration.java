@@ -22,7 +22,8 @@ public record AdminConfiguration(
     @Key("Certificates. If you set them, the node serves HTTPS only.")
         @Nullable TlsConfiguration tls,
     @Key(
-            value = "Addresses or networks of reverse proxies whose `X-Forwarded-Host` header is trusted.",
+            value =
+                "Addresses or networks of reverse proxies whose `X-Forwarded-Host` header is trusted.",
             setBy = SetBy.FILE)
         List<String> trustedProxies,
     @Key(
@@ -37,10 +38,12 @@ public record AdminConfiguration(
             defaultValue = "true")
         @NewKey(3)
         boolean discovery,
-    @Key(value = "Home Assistant discovery prefix.", defaultValue = "homeassistant")
-        @NewKey(3)
+    @Key(value = "Home Assistant discovery prefix.", defaultValue = "homeassistant") @NewKey(3)
         String discoveryPrefix,
-    @Key(value = "How long a discovered device can be silent before it is considered inactive (a ghost).", defaultValue = "7d")
+    @Key(
+            value =
+                "How long a discovered device can be silent before it is considered inactive (a ghost).",
+            defaultValue = "7d")
         @NewKey(3)
         Duration ghostAfter,
     @Key(

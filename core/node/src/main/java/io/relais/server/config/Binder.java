@@ -409,8 +409,7 @@ final class Binder {
           case Value.Items unused -> "is a list";
           case Value.Table unused -> "is a section";
         };
-    problems.add(
-        new Problem(value.origin(), "%s %s; expected %s".formatted(key, found, expected)));
+    problems.add(new Problem(value.origin(), "%s %s; expected %s".formatted(key, found, expected)));
     return null;
   }
 

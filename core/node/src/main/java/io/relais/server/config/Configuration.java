@@ -27,7 +27,10 @@ public record Configuration(
     @Key("This node.") NodeConfiguration node,
     @Key("Other nodes that form a cluster with this one. Default: a single node.")
         @Nullable ClusterConfiguration cluster,
-    @Key(value = "Directory for all of the node's data.", defaultValue = "./data", setBy = SetBy.FILE)
+    @Key(
+            value = "Directory for all of the node's data.",
+            defaultValue = "./data",
+            setBy = SetBy.FILE)
         Path data,
     @Key(
             value =
@@ -80,8 +83,7 @@ public record Configuration(
     @Key("MQTT options.") MqttConfiguration mqtt,
     @Key("Metrics, and where to send them.") MetricsConfiguration metrics,
     @Key("Thresholds for alarms.") AlarmsConfiguration alarms,
-    @Key("Recent events that the node records for troubleshooting.")
-        TracesConfiguration traces,
+    @Key("Recent events that the node records for troubleshooting.") TracesConfiguration traces,
     @Key("Threads.") ThreadsConfiguration threads,
     @Key("Log output, which goes to standard error.") @Applies(Effect.NOW) LogConfiguration log,
     @Key(
@@ -484,7 +486,8 @@ public record Configuration(
                   && other.userSources().equals(one.userSources())
                   && Objects.equals(other.passwordFile(), one.passwordFile()),
           "listeners." + i + ".name",
-          "is '%s', which another listener already uses; give each listener a unique name".formatted(one.name()));
+          "is '%s', which another listener already uses; give each listener a unique name"
+              .formatted(one.name()));
     }
     for (int i = 0; i < authorization.rules().size(); i++) {
       String name = authorization.rules().get(i).listener();

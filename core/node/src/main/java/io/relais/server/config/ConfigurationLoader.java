@@ -240,8 +240,7 @@ public final class ConfigurationLoader {
       if (Files.isDirectory(file)) {
         problems.add(
             new Problem(
-                origin,
-                "is a directory; specify a file, like " + file.resolve("relais.yaml")));
+                origin, "is a directory; specify a file, like " + file.resolve("relais.yaml")));
       } else if (Files.size(file) > FILE_BYTES_MAX) {
         problems.add(
             new Problem(

@@ -23,11 +23,12 @@ public record LayoutConfiguration(
     @Key("Contents of a `.proto` file, for Protobuf payloads.") @Nullable String proto,
     @Key("Message type in `proto`. Default: the message type that no other message contains.")
         @Nullable String protoMessage,
-    @Key("Path to an array whose elements are processed as separate readings.") @Nullable String readings,
+    @Key("Path to an array whose elements are processed as separate readings.")
+        @Nullable String readings,
     @Key("Field that contains the name for a reading's values.") @Nullable String nameField,
-    @Key("Field that contains a reading's values. Other fields are not read as values.") @Nullable String valueField,
-    @Key("Payload fields to store as tags, to distinguish devices.")
-        List<String> tags,
+    @Key("Field that contains a reading's values. Other fields are not read as values.")
+        @Nullable String valueField,
+    @Key("Payload fields to store as tags, to distinguish devices.") List<String> tags,
     @Key("Fields or whole parts of the payload to ignore.") List<String> ignore,
     @Key("Time zone for timestamps without an offset, like `Europe/Paris`. Default: UTC.")
         @Nullable String timeZone,

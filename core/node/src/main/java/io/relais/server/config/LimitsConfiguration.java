@@ -24,8 +24,7 @@ public record LimitsConfiguration(
         @Applies(Effect.NOW)
         int queueMessages,
     @Key(
-            value =
-                "Maximum total size of the messages in a session queue or a named queue.",
+            value = "Maximum total size of the messages in a session queue or a named queue.",
             defaultValue = "256MiB",
             setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
@@ -57,7 +56,10 @@ public record LimitsConfiguration(
         @Applies(Effect.NOW)
         @NewKey(2)
         long streamBytes,
-    @Key(value = "Maximum number of subscriptions per session.", defaultValue = "50000", setBy = SetBy.SCOPE)
+    @Key(
+            value = "Maximum number of subscriptions per session.",
+            defaultValue = "50000",
+            setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         int subscriptions,
     @Key(
@@ -76,7 +78,8 @@ public record LimitsConfiguration(
         @Applies(Effect.CONNECT)
         int clientIdBytes,
     @Key(
-            value = "Maximum number of levels in a topic or topic filter. `a/b/c` has three. 8 to 1024.",
+            value =
+                "Maximum number of levels in a topic or topic filter. `a/b/c` has three. 8 to 1024.",
             defaultValue = "200",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
@@ -119,10 +122,16 @@ public record LimitsConfiguration(
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
         Duration keepAlive,
-    @Key(value = "Maximum number of delayed messages (`$delayed/...`).", defaultValue = "100000", setBy = SetBy.SCOPE)
+    @Key(
+            value = "Maximum number of delayed messages (`$delayed/...`).",
+            defaultValue = "100000",
+            setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         int delayedMessages,
-    @Key(value = "Maximum number of retained messages.", defaultValue = "1000000", setBy = SetBy.SCOPE)
+    @Key(
+            value = "Maximum number of retained messages.",
+            defaultValue = "1000000",
+            setBy = SetBy.SCOPE)
         @Applies(Effect.NOW)
         int retainedMessages,
     @Key(

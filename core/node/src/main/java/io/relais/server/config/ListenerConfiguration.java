@@ -30,7 +30,8 @@ public record ListenerConfiguration(
     @Key(value = "URL path, for WebSocket transports.") @Derived("/mqtt for WebSocket transports")
         String path,
     @Key(
-            value = "Maximum number of simultaneous connections. Relais closes excess connections immediately.",
+            value =
+                "Maximum number of simultaneous connections. Relais closes excess connections immediately.",
             defaultValue = "1000000")
         @Applies(Effect.CONNECT)
         int maxConnections,
@@ -95,7 +96,8 @@ public record ListenerConfiguration(
         @NewKey(3)
         List<String> userSources,
     @Key(
-            value = "Password file for this listener only. It replaces the `users` source on this listener.",
+            value =
+                "Password file for this listener only. It replaces the `users` source on this listener.",
             mustExist = true,
             setBy = SetBy.FILE)
         @Applies(Effect.CONNECT)
@@ -128,7 +130,8 @@ public record ListenerConfiguration(
         @NewKey(4)
         boolean tenantsOnly,
     @Key(
-            value = "Replaces the client ID with the user name, and refuses clients without a user name.",
+            value =
+                "Replaces the client ID with the user name, and refuses clients without a user name.",
             defaultValue = "false")
         @Applies(Effect.CONNECT)
         @NewKey(4)

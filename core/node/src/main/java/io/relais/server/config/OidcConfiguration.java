@@ -15,7 +15,8 @@ public record OidcConfiguration(
     @Key("Client ID under which Relais is registered with the provider.") String clientId,
     @Key(value = "Client secret. By default, Relais is a public client.", secret = true)
         @Nullable String clientSecret,
-    @Key("URL at which browsers reach the dashboard. The redirect URI is this URL followed by `/sso`.")
+    @Key(
+            "URL at which browsers reach the dashboard. The redirect URI is this URL followed by `/sso`.")
         String dashboardUrl,
     @Key("Groups with the `administrator` role.") List<String> administrators,
     @Key("Groups with the `operator` role.") List<String> operators,
@@ -25,7 +26,8 @@ public record OidcConfiguration(
             defaultValue = "groups")
         String groupsClaim,
     @Key(
-            value = "Claim with the user name. If the claim is missing, Relais uses `email` or `sub`.",
+            value =
+                "Claim with the user name. If the claim is missing, Relais uses `email` or `sub`.",
             defaultValue = "preferred_username")
         String usernameClaim,
     @Key(
@@ -41,8 +43,7 @@ public record OidcConfiguration(
             mustExist = true)
         @Nullable Path ca,
     @Key(
-            value =
-                "Allows `http` to other machines. Anyone on the network path can then sign in.",
+            value = "Allows `http` to other machines. Anyone on the network path can then sign in.",
             defaultValue = "false")
         boolean insecure,
     @Key(

@@ -10,11 +10,13 @@ public record OtlpConfiguration(
     @Key("URL for metrics, like `http://127.0.0.1:4318/v1/metrics`.") String url,
     @Key(value = "How often to send metrics, 1s to 1h.", defaultValue = "60s") Duration interval,
     @Key(
-            value = "Headers to send with each request, like `Authorization: Bearer TOKEN`. At most 20.",
+            value =
+                "Headers to send with each request, like `Authorization: Bearer TOKEN`. At most 20.",
             secret = true)
         List<String> headers,
     @Key(
-            value = "Request encoding. `auto` starts with Protobuf, and tries the other encoding after a failure.",
+            value =
+                "Request encoding. `auto` starts with Protobuf, and tries the other encoding after a failure.",
             defaultValue = "auto")
         @NewKey(4)
         Encoding encoding) {

@@ -185,7 +185,8 @@ final class Overlay {
       } else if (belongsToALaterPart(rest)) {
         problems.add(
             new Problem(
-                origin, "belongs to a feature that this version of Relais does not have; unset it"));
+                origin,
+                "belongs to a feature that this version of Relais does not have; unset it"));
       } else {
         String meant =
             Spelling.nearest(name, environmentNames())

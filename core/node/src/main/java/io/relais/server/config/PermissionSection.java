@@ -10,11 +10,18 @@ import java.time.Duration;
 public record PermissionSection(
     @Key("Source type.") String type,
     @Embedded PermissionSource.Settings settings,
-    @Key(value = "How long a response is cached. With `0s`, Relais queries the source for every message.", defaultValue = "1m")
+    @Key(
+            value =
+                "How long a response is cached. With `0s`, Relais queries the source for every message.",
+            defaultValue = "1m")
         Duration cacheTime,
-    @Key(value = "Maximum memory for cached responses. Above this limit, the oldest responses are evicted.", defaultValue = "32MiB")
+    @Key(
+            value =
+                "Maximum memory for cached responses. Above this limit, the oldest responses are evicted.",
+            defaultValue = "32MiB")
         long cacheBytes,
-    @Key("Maximum number of concurrent requests per node, 1 to 1000.") @Derived("64 for http, otherwise 16")
+    @Key("Maximum number of concurrent requests per node, 1 to 1000.")
+        @Derived("64 for http, otherwise 16")
         int poolSize) {
   public PermissionSection {
     var violations = new Violations();

@@ -30,7 +30,8 @@ public record RateConfiguration(
             setBy = SetBy.SCOPE)
         long messageBytes,
     @Key(
-            value = "Subscribed filters per second. Relais refuses excess subscriptions (0x97 in SUBACK).",
+            value =
+                "Subscribed filters per second. Relais refuses excess subscriptions (0x97 in SUBACK).",
             defaultValue = "0",
             setBy = SetBy.SCOPE)
         int subscribes) {

@@ -24,14 +24,16 @@ public record RepublishConfiguration(
     @Key(value = "Whether to add the publisher as `client_id`.", defaultValue = "false")
         boolean addPublisher,
     @Key(
-            value = "Whether to skip a message whose payload equals the previous payload on its topic.",
+            value =
+                "Whether to skip a message whose payload equals the previous payload on its topic.",
             defaultValue = "false")
         boolean onChange,
     @Key(
             value = "How long to skip further messages on a topic after one is republished.",
             defaultValue = "0s")
         Duration throttle,
-    @Key("Expiry interval of the new message, measured from arrival. Default: it expires with the original message.")
+    @Key(
+            "Expiry interval of the new message, measured from arrival. Default: it expires with the original message.")
         @Nullable Duration expiry,
     @Key("QoS of the new message. Default: same as the original message.") @Nullable Integer qos,
     @Key("Whether the new message is retained. Default: same as the original message.")

@@ -38,7 +38,8 @@ public record RuleConfiguration(
     @Key("Applies only to clients of the listener with this `name`.") @Nullable String listener,
     @Key(value = "Highest QoS that the rule applies to: 0, 1 or 2.", defaultValue = "2") int maxQos,
     @Key(
-            value = "Whether the rule applies to retained messages, non-retained messages, or both.",
+            value =
+                "Whether the rule applies to retained messages, non-retained messages, or both.",
             defaultValue = "any")
         RuleRetain retain) {
   private static final String OF_MESSAGES = "applies to messages, not to connecting; leave it out";

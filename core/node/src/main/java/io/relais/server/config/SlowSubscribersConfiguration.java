@@ -13,7 +13,10 @@ public record SlowSubscribersConfiguration(
                     + " receive a QoS 0 message. `0` turns this off. Up to 1h.",
             defaultValue = "500ms")
         Duration threshold,
-    @Key(value = "Maximum number of subscribers to list, slowest first. 1 to 1000.", defaultValue = "100") int count,
+    @Key(
+            value = "Maximum number of subscribers to list, slowest first. 1 to 1000.",
+            defaultValue = "100")
+        int count,
     @Key(value = "How long a measurement is kept, 10s to 1h.", defaultValue = "5m")
         Duration window) {
 

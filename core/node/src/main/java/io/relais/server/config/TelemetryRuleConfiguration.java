@@ -44,8 +44,7 @@ public record TelemetryRuleConfiguration(
     @Key("The fields to keep. Default: all. At most 200.") List<Field> fields,
     @Key(value = "Whether to also keep the fields that are not listed.", defaultValue = "false")
         boolean otherFields,
-    @Key(
-            "Payload field that contains the timestamp. Default: the arrival time of the message.")
+    @Key("Payload field that contains the timestamp. Default: the arrival time of the message.")
         @Nullable String timeField,
     @Key("Unit of numeric timestamps. Default: inferred from the magnitude.")
         @Nullable Unit timeUnit,
@@ -56,7 +55,8 @@ public record TelemetryRuleConfiguration(
                 + " the points.")
         @NewKey(3)
         @Nullable Duration summaryRetention,
-    @Key("JSON Schema, as a string. A payload that does not match the schema counts as a failure.") @NewKey(3)
+    @Key("JSON Schema, as a string. A payload that does not match the schema counts as a failure.")
+        @NewKey(3)
         @Nullable String schema,
     @Key(
             "A JSONata expression, like `temp > 30`. The rule processes only messages for which it is true.")
@@ -232,14 +232,16 @@ public record TelemetryRuleConfiguration(
 
   /// An entry of `fields`.
   public record Field(
-      @Key("Field name in the payload, like `ENERGY.Power`. The name of an object selects all values in that object.")
+      @Key(
+              "Field name in the payload, like `ENERGY.Power`. The name of an object selects all values in that object.")
           String from,
-      @Key("Name to store the field under. Default: its name in the payload.") @Nullable String name,
+      @Key("Name to store the field under. Default: its name in the payload.")
+          @Nullable String name,
       @Key(value = "Factor to multiply the value by.", defaultValue = "1") double scale,
       @Key(value = "Offset to add after scaling.", defaultValue = "0") double offset,
-      @Key(value = "Type to convert the values to.", defaultValue = "auto") @NewKey(3) Rule.Type type,
-      @Key("Maps strings to numbers, like `[ON=1, OFF=0]`. Case-insensitive.")
-          @NewKey(3)
+      @Key(value = "Type to convert the values to.", defaultValue = "auto") @NewKey(3)
+          Rule.Type type,
+      @Key("Maps strings to numbers, like `[ON=1, OFF=0]`. Case-insensitive.") @NewKey(3)
           List<String> map,
       @Key("Unit shown with the value in charts and alarms, like `°C`.") @NewKey(3)
           @Nullable String unit,
@@ -330,10 +332,13 @@ public record TelemetryRuleConfiguration(
       @Key("The name that operators see.") String name,
       @Key("The stored name of the field to watch. With `silence`, the default is any field.")
           @Nullable String field,
-      @Key("Watch only series that have all these tags, in the form `site:lyon`.") List<String> tags,
+      @Key("Watch only series that have all these tags, in the form `site:lyon`.")
+          List<String> tags,
       @Key("Raise the alarm if the value is above this threshold.") @Nullable Double above,
       @Key("Raise the alarm if the value is below this threshold.") @Nullable Double below,
-      @Key(value = "How long the value must stay above or below the threshold.", defaultValue = "0s")
+      @Key(
+              value = "How long the value must stay above or below the threshold.",
+              defaultValue = "0s")
           Duration duration,
       @Key(
               "Raise the alarm if a series has no value for this long. Cannot be combined with `above`"
@@ -341,7 +346,8 @@ public record TelemetryRuleConfiguration(
           @Nullable Duration silence,
       @Key("The [channels](notifications.md) to notify about this alarm.") @NewKey(3)
           List<String> channels,
-      @Key("How far the value must move back past the `above` or `below` threshold before the alarm clears.")
+      @Key(
+              "How far the value must move back past the `above` or `below` threshold before the alarm clears.")
           @NewKey(4)
           @Nullable Double hysteresis) {
     public Alarm(

@@ -22,17 +22,24 @@ public record TenantConfiguration(
     @Key(value = "Names of listeners whose clients belong to the tenant.", defaultValue = "")
         List<String> listeners,
     @Key(value = "Users that belong to the tenant.", defaultValue = "") List<String> users,
-    @Key(value = "Groups whose members belong to the tenant.", defaultValue = "") List<String> groups,
+    @Key(value = "Groups whose members belong to the tenant.", defaultValue = "")
+        List<String> groups,
     @Key(
-            value = "Maximum number of connected clients across all nodes. For this and the following settings,"
-                + " `0` means no limit.",
+            value =
+                "Maximum number of connected clients across all nodes. For this and the following settings,"
+                    + " `0` means no limit.",
             defaultValue = "0")
         int connections,
     @Key(value = "Maximum number of persistent sessions.", defaultValue = "0") int sessions,
-    @Key(value = "Maximum total size of the tenant's queued, retained and delayed messages.", defaultValue = "0")
+    @Key(
+            value = "Maximum total size of the tenant's queued, retained and delayed messages.",
+            defaultValue = "0")
         long storedBytes,
     @Key("Rate limits shared by all of the tenant's clients.") RateConfiguration rates,
-    @Key(value = "Maximum number of named queues that the tenant's clients can create.", defaultValue = "0") @NewKey(5)
+    @Key(
+            value = "Maximum number of named queues that the tenant's clients can create.",
+            defaultValue = "0")
+        @NewKey(5)
         int queues) {
   private static final int TENANTS_MAX = 1_000;
 

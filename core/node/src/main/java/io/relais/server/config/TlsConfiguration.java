@@ -36,7 +36,8 @@ public record TlsConfiguration(
                     + " its own intermediate certificates in this file.",
             mustExist = true)
         @Nullable Path ca,
-    @Key("Directory with CA certificates in addition to `ca`, prepared with `openssl rehash`.") @NewKey(3)
+    @Key("Directory with CA certificates in addition to `ca`, prepared with `openssl rehash`.")
+        @NewKey(3)
         @Nullable Path caDirectory,
     @Key(value = "Whether clients need a certificate.", defaultValue = "none")
         ClientCertificate clientCertificate,

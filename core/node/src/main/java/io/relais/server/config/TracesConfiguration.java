@@ -14,7 +14,8 @@ public record TracesConfiguration(
             defaultValue = "4000")
         int controlPackets,
     @Key(
-            value = "Number of messages for which the node keeps a delivery trace. `0` turns this off. Up to 100000.",
+            value =
+                "Number of messages for which the node keeps a delivery trace. `0` turns this off. Up to 100000.",
             defaultValue = "1000")
         int messages,
     @Key(

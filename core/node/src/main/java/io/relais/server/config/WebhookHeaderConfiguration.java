@@ -36,7 +36,8 @@ public record WebhookHeaderConfiguration(
     }
     String text = SavedText.lenient(Files.readAllBytes(valueFile)).strip();
     if (!isValue(text)) {
-      throw new IOException(valueFile + ": it contains characters that are not allowed in a header");
+      throw new IOException(
+          valueFile + ": it contains characters that are not allowed in a header");
     }
     return text;
   }

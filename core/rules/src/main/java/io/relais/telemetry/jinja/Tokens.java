@@ -123,7 +123,9 @@ final class Tokens {
     if (letter == 'u' || letter == 'x') {
       String code =
           source.substring(at + 2, Math.min(source.length(), at + (letter == 'u' ? 6 : 4)));
-      require(code.chars().allMatch(HexFormat::isHexDigit), "has an invalid character code in a string");
+      require(
+          code.chars().allMatch(HexFormat::isHexDigit),
+          "has an invalid character code in a string");
       at += 1 + code.length();
       return (char) HexFormat.fromHexDigits(code);
     }

@@ -44,7 +44,7 @@ final class SparkplugPayloads {
                 "No known birth message defines the metric \""
                     + one.name()
                     + "\". Request a rebirth from the edge node, or reconnect it. If the limit-reached"
-                        + " alarm reports sparkplug-births, increase the heap size first.");
+                    + " alarm reports sparkplug-births, increase the heap size first.");
       }
     }
     Map<String, Object> tree = new LinkedHashMap<>();

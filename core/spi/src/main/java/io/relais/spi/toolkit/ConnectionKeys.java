@@ -27,7 +27,8 @@ public record ConnectionKeys(
   public static final String CA =
       "PEM file with the CA certificates to trust, instead of the JDK's trust store.";
   public static final String CERTIFICATE = "PEM file with a client certificate.";
-  public static final String CERTIFICATE_KEY = "PEM file with the private key of the client certificate.";
+  public static final String CERTIFICATE_KEY =
+      "PEM file with the private key of the client certificate.";
   public static final String INSECURE =
       "Allows a connection to another machine without TLS. Anyone on the network path can then read the data.";
   public static final String TIMEOUT = "How long Relais waits for a response, 100 ms to 5 minutes.";

@@ -142,8 +142,7 @@ final class QueueCheck {
         queue.next());
     tables.expect(
         where, queue.count() == count, "expected %d entries, found %d", queue.count(), count);
-    tables.expect(
-        where, queue.bytes() == size, "expected %d bytes, found %d", queue.bytes(), size);
+    tables.expect(where, queue.bytes() == size, "expected %d bytes, found %d", queue.bytes(), size);
   }
 
   /// @return the bytes of its message

@@ -140,7 +140,8 @@ final class RecordCheck {
         session.owner != null || session.endAt.isSet() || session.expirySeconds == Command.NEVER,
         "no client is connected, but no expiry is scheduled");
     require(
-        !session.willAt.isSet() || session.willBytes > 0, "a will is scheduled, but the session has no will");
+        !session.willAt.isSet() || session.willBytes > 0,
+        "a will is scheduled, but the session has no will");
     require(
         session.willBytes == 0 || tables.get(Keys.text(key, Keys.WILL, clientId)) != null,
         "its will is missing");
@@ -208,8 +209,7 @@ final class RecordCheck {
             });
     require(clients.contains(clientId), "the client has no session");
     require(
-        subscription.qos() <= 2 && subscription.retainHandling() <= 2,
-        "its options are invalid");
+        subscription.qos() <= 2 && subscription.retainHandling() <= 2, "its options are invalid");
     switch (filter.kind()) {
       case PLAIN -> {}
       case REPLAY -> {
@@ -412,8 +412,7 @@ final class RecordCheck {
       case Due.SessionExpired(String clientId, long epoch) ->
           ofSession(clientId, epoch, millis, number);
       case Due.DelayedDue(long atMillis, long id) ->
-          require(
-              tables.get(Keys.number(key, Keys.DELAYED, id)) != null, "its message is missing");
+          require(tables.get(Keys.number(key, Keys.DELAYED, id)) != null, "its message is missing");
       case Due.RetainedExpired(String topic, long atMillis, long own) -> {
         byte[] retained = tables.get(Keys.retained(key, topic.getBytes(UTF_8)));
         require(

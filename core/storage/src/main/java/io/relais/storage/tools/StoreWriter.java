@@ -70,7 +70,9 @@ public final class StoreWriter {
   public void put(StoredItem item) throws InvalidItem {
     if ((header == null) != (item instanceof StoredItem.Header)) {
       throw new InvalidItem(
-          header == null ? "the header must come first" : "only one header is allowed, at the beginning");
+          header == null
+              ? "the header must come first"
+              : "only one header is allowed, at the beginning");
     }
     switch (item) {
       case StoredItem.Header h -> header(h);
@@ -338,10 +340,12 @@ public final class StoreWriter {
             : r.message();
     if (!message.topic().equals(r.topic())) {
       throw new InvalidItem(
-          "topic '%s' cannot retain a message published to '%s'".formatted(r.topic(), message.topic()));
+          "topic '%s' cannot retain a message published to '%s'"
+              .formatted(r.topic(), message.topic()));
     }
     if (message.payload().length == 0) {
-      throw new InvalidItem("a retained message must have a payload; without one nothing is retained");
+      throw new InvalidItem(
+          "a retained message must have a payload; without one nothing is retained");
     }
     long at = message.expiresAtMillis();
     long number = 0;

@@ -451,7 +451,8 @@ public final class ItemLine {
           case "text" -> payload.getBytes(StandardCharsets.UTF_8);
           case "base64" -> base64(payload, "payload");
           default ->
-              throw new InvalidItem("encoding is '%s'; it must be text or base64".formatted(encoding));
+              throw new InvalidItem(
+                  "encoding is '%s'; it must be text or base64".formatted(encoding));
         };
     String properties = from.textOrNull("encodedProperties");
     return new Message(

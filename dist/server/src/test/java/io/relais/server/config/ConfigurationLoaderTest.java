@@ -424,7 +424,8 @@ class ConfigurationLoaderTest {
 
     assertThat(problems)
         .containsExactly(
-            file + ":4:3: limits.payload-byte is not a known setting; did you mean limits.payload-bytes?",
+            file
+                + ":4:3: limits.payload-byte is not a known setting; did you mean limits.payload-bytes?",
             file
                 + ":5:15: limits.queue-full is 'drop-newest'; choose one of drop-oldest, reject;"
                 + " did you mean drop-oldest?",
@@ -437,7 +438,8 @@ class ConfigurationLoaderTest {
                 + ":11:5: listeners.1.path works only with the websocket and"
                 + " secure-websocket transports; this listener uses tcp",
             file + ":12:1: queus is not a known setting; did you mean queues?",
-            file + ":13:1: payload-bytes is not a known setting; did you mean limits.payload-bytes?",
+            file
+                + ":13:1: payload-bytes is not a known setting; did you mean limits.payload-bytes?",
             "--set stor is not a known setting; did you mean store?");
   }
 

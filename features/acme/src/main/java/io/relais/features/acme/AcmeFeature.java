@@ -125,7 +125,10 @@ public final class AcmeFeature implements Feature, EntryTester {
                     ? new AcmeStatus(List.of(), null, null, null)
                     : certificate.status());
     operations
-        .post("/api/v1/acme/renew", Role.ADMINISTRATOR, "Order a certificate with a new private key now")
+        .post(
+            "/api/v1/acme/renew",
+            Role.ADMINISTRATOR,
+            "Order a certificate with a new private key now")
         .of(NodeScope.CHOSEN)
         .gives(AcmeStatus.class)
         .handler(this::renew);

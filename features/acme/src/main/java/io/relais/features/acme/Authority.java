@@ -185,8 +185,7 @@ final class Authority implements Issuer {
     if (authorization.getStatus() != Status.PENDING
         || (challenge.getError().isPresent() && challenge.getStatus() != Status.PROCESSING)) {
       return new Invalid(
-          "the CA reports: %s; %s"
-              .formatted(reason(challenge.getError()), solver.advice(domain)));
+          "the CA reports: %s; %s".formatted(reason(challenge.getError()), solver.advice(domain)));
     }
     String url = challenge.getLocation().toString();
     return new Pending(
@@ -310,14 +309,13 @@ final class Authority implements Issuer {
               .formatted(
                   WebService.shown(settings.directory()),
                   WebService.problem(e.getCause()),
-                  e.getCause() instanceof SSLException
-                      ? "; for a private CA, set acme.ca"
-                      : "");
+                  e.getCause() instanceof SSLException ? "; for a private CA, set acme.ca" : "");
       case AcmeServerException e -> "the CA reports: " + e.getProblem();
       case IOException e -> String.valueOf(e.getMessage());
 
       case TimeoutException unused -> "the CA did not respond within a minute";
-      default -> "the server at acme.directory did not respond as expected: " + failure.getMessage();
+      default ->
+          "the server at acme.directory did not respond as expected: " + failure.getMessage();
     };
   }
 }

@@ -49,7 +49,8 @@ record DnsSolver(Path hook, Duration delay) implements Solver {
       Thread.ofPlatform().daemon().name("relais-dns-hook").start(() -> logOutput(process));
       if (!process.waitFor(RUN_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
         throw new IOException(
-            "`%s %s` did not finish within %d minutes".formatted(hook, action, RUN_MAX.toMinutes()));
+            "`%s %s` did not finish within %d minutes"
+                .formatted(hook, action, RUN_MAX.toMinutes()));
       }
       if (process.exitValue() != 0) {
         throw new IOException(
@@ -73,7 +74,7 @@ record DnsSolver(Path hook, Duration delay) implements Solver {
       throw new IOException(
           e.getMessage()
               + "; its first line must name an installed program, like #!/bin/sh, and must not have a"
-                  + " Windows line ending (CRLF)",
+              + " Windows line ending (CRLF)",
           e);
     }
   }

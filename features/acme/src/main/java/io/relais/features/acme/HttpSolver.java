@@ -42,7 +42,8 @@ final class HttpSolver implements Solver, WebServer.Handler {
 
   @Override
   public String advice(String domain) {
-    return "check that port 80 of %s is reachable from the internet and forwarded to acme.bind".formatted(domain);
+    return "check that port 80 of %s is reachable from the internet and forwarded to acme.bind"
+        .formatted(domain);
   }
 
   @Override

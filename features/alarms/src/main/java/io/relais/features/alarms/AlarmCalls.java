@@ -34,11 +34,13 @@ record AlarmCalls(
         .byNode()
         .handler(this::history);
     operations
-        .put("/api/v1/alarms/{id}/acknowledge", Role.OPERATOR, "Acknowledge an alarm to show that someone is handling it")
+        .put(
+            "/api/v1/alarms/{id}/acknowledge",
+            Role.OPERATOR,
+            "Acknowledge an alarm to show that someone is handling it")
         .does(this::acknowledge);
     operations
-        .put(
-            "/api/v1/alarms/{id}/mute", Role.OPERATOR, "Temporarily mute an alarm's notifications")
+        .put("/api/v1/alarms/{id}/mute", Role.OPERATOR, "Temporarily mute an alarm's notifications")
         .takes(AlarmMute.class)
         .does(this::mute);
   }

@@ -102,7 +102,8 @@ final class AlarmLog implements Alarms.Listener {
                   .writeValueAsString(inCalendarTime(alarm))
                   .getBytes(StandardCharsets.UTF_8));
     } catch (IllegalStateException e) {
-      LOG.debug("The node is stopping before an alarm could be stored and published: {}", e.toString());
+      LOG.debug(
+          "The node is stopping before an alarm could be stored and published: {}", e.toString());
     }
   }
 

@@ -141,9 +141,7 @@ final class Channels {
       case TELEGRAM ->
           check
               .require(
-                  to.matches("-?\\d+|@\\w+"),
-                  "to",
-                  "must be a chat ID, like 123456789 or @channel")
+                  to.matches("-?\\d+|@\\w+"), "to", "must be a chat ID, like 123456789 or @channel")
               .require(
                   secret.matches("\\d+:[\\w-]+"),
                   "secret",

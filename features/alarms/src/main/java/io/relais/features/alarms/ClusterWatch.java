@@ -44,7 +44,9 @@ final class ClusterWatch {
     alarms.keepOnly(NodeAlarm.NODE_GONE.kind, gone);
     for (String silent : gone) {
       alarms.see(
-          NodeAlarm.NODE_GONE.kind, silent, "%s is not responding to the other nodes".formatted(silent));
+          NodeAlarm.NODE_GONE.kind,
+          silent,
+          "%s is not responding to the other nodes".formatted(silent));
     }
 
     Map<String, String> slow =

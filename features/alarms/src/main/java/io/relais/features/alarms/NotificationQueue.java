@@ -190,7 +190,8 @@ final class NotificationQueue {
 
   private void onDropped(Waiting sentence, String why) {
     dropped.incrementAndGet();
-    LOG.warn("The channel {} missed the notification '{}': {}", sentence.channel, sentence.text, why);
+    LOG.warn(
+        "The channel {} missed the notification '{}': {}", sentence.channel, sentence.text, why);
   }
 
   /// @param named the channels that alarms name, which may not exist
@@ -253,7 +254,9 @@ final class NotificationQueue {
     Channel channel = line.channel;
     if (channel == null) {
       onAnswer(
-          line, attempt, new Answer.NoAnswer("an alarm uses this channel, but the channel does not exist"));
+          line,
+          attempt,
+          new Answer.NoAnswer("an alarm uses this channel, but the channel does not exist"));
     } else {
       var answer = new FutureTask<>(() -> deliver(line, channel, attempt));
       threads.execute(answer);

@@ -40,8 +40,7 @@ final class PluginWatch {
   void measure(Meters all) {
     for (PluginGuard guard : plugins.guards().values()) {
       Meters meters = all.of("plugin", guard.name());
-      meters.counter(
-          "failures", "Plugin calls that threw an exception", guard.failures());
+      meters.counter("failures", "Plugin calls that threw an exception", guard.failures());
       meters.counter("timeouts", "Plugin calls that timed out", guard.timeouts());
     }
   }

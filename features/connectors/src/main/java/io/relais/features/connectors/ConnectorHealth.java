@@ -47,7 +47,9 @@ final class ConnectorHealth {
     Meters meters = all.of(kind, status.id().name());
     meters.gauge("connected", "1 if the " + kind + " is connected", status.connected() ? 1 : 0);
     meters.counter(
-        "messages.received", "Messages that a " + kind + " has published locally", status.received());
+        "messages.received",
+        "Messages that a " + kind + " has published locally",
+        status.received());
     meters.counter(
         "messages.rejected", "Messages that a " + kind + " could not forward", status.rejected());
     if (status.id().kind() == Connector.Kind.BRIDGE) {

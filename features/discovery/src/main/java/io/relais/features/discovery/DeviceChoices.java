@@ -106,7 +106,9 @@ final class DeviceChoices {
 
   void ignore(@Nullable List<String> patterns) {
     putList(
-        "patterns", patterns, one -> one.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
+        "patterns",
+        patterns,
+        one -> one.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
   }
 
   /// The filters below which values get a history by themselves.

@@ -224,6 +224,7 @@ final class DeviceHistory implements Worker.Task {
         new LimitCount(
             "discovery/history",
             failures.get(),
-            requireNonNullElse(problem, "could not start recording the history of a discovered device")));
+            requireNonNullElse(
+                problem, "could not start recording the history of a discovered device")));
   }
 }

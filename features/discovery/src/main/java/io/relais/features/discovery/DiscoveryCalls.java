@@ -159,8 +159,7 @@ final class DiscoveryCalls {
         .gives(DiscoverySettings.class)
         .handler(unused -> settings());
     operations
-        .put(
-            "/api/v1/discovery/ignored", Role.OPERATOR, "Set the patterns for devices to ignore")
+        .put("/api/v1/discovery/ignored", Role.OPERATOR, "Set the patterns for devices to ignore")
         .takes(DiscoverySettings.Ignored.class)
         .does(this::ignore);
     operations

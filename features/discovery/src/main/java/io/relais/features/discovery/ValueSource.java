@@ -21,7 +21,7 @@ record ValueSource(String topic, String template, String announcedTopic) {
           "'"
               + Texts.cut(topic, 80)
               + "' is not a valid topic: it can have up to 512 characters, + and # must fill a whole"
-                  + " level, and # must come last");
+              + " level, and # must come last");
     }
     template =
         template.isBlank() ? "{{ value }}" : Texts.cut(template.strip(), Template.CHARS_MAX + 1);

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The section `home-assistant`, which the app sets.
 public record AppKeys(
-    @Key(value = "Host name that Home Assistant and other apps use to reach this node.", setBy = SetBy.FILE)
+    @Key(
+            value = "Host name that Home Assistant and other apps use to reach this node.",
+            setBy = SetBy.FILE)
         String host,
     @Key(
             value = "Address of the Supervisor's API.",

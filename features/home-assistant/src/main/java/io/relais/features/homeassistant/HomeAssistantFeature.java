@@ -43,7 +43,8 @@ public final class HomeAssistantFeature implements Feature {
     @Override
     public List<Extension> extensions() {
       return List.of(
-          new Extension(AppKeys.SECTION, "Settings managed by the Home Assistant app", AppKeys.class));
+          new Extension(
+              AppKeys.SECTION, "Settings managed by the Home Assistant app", AppKeys.class));
     }
   }
 

@@ -63,7 +63,8 @@ public final class RebalanceFeature implements Feature {
       throw ApiException.conflict("This is a single node. To form a cluster, set cluster.members");
     }
     if (status().running()) {
-      throw ApiException.conflict("Rebalancing is already running; wait for it to finish, or stop it");
+      throw ApiException.conflict(
+          "Rebalancing is already running; wait for it to finish, or stop it");
     }
     if (nodes.loads().size() < 2) {
       throw ApiException.conflict("Fewer than two nodes of this version are ready");

@@ -156,7 +156,8 @@ final class ProviderEndpoints {
               case "unsupported_response_type" -> "let the client use the authorization code flow";
               case "access_denied" ->
                   "the user cancelled, or must be assigned to the client at the provider";
-              case "invalid_grant" -> "the code or the provider session is no longer valid, so sign in again";
+              case "invalid_grant" ->
+                  "the code or the provider session is no longer valid, so sign in again";
               default -> "try again, or see the provider's log";
             });
   }

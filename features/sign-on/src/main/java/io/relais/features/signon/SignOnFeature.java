@@ -92,7 +92,10 @@ public final class SignOnFeature implements Feature, SessionProvider {
   private void addTo(Operations operations) {
     operations
         .open("POST", "/api/v1/session/sso/start", "Start signing in with OpenID Connect")
-        .query("again", boolean.class, "Make the provider prompt you, even if you are already signed in there")
+        .query(
+            "again",
+            boolean.class,
+            "Make the provider prompt you, even if you are already signed in there")
         .gives(SingleSignOnStart.class)
         .changes(Operation.Change.NONE)
         .handler(call -> ask(call, with -> with.provider.start(call.flag("again"))));

@@ -142,7 +142,8 @@ final class SignOnSessions {
       }
     }
     throw ApiException.forbidden(
-        "The name from the provider is missing or longer than %d characters".formatted(NAME_CHARS_MAX));
+        "The name from the provider is missing or longer than %d characters"
+            .formatted(NAME_CHARS_MAX));
   }
 
   private static boolean isUnverified(OidcConfiguration settings, Map<String, Object> claims) {

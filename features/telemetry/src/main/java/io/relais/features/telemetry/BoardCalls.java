@@ -115,7 +115,9 @@ final class BoardCalls {
         .does(this::unshare);
     operations
         .open(
-            "GET", "/api/v1/wall", "Show a shared board, using its link's token as the bearer token")
+            "GET",
+            "/api/v1/wall",
+            "Show a shared board, using its link's token as the bearer token")
         .query("curves", boolean.class, CURVES_IS)
         .gives(BoardValues.class)
         .handler(this::wall);

@@ -115,7 +115,9 @@ final class BoardReader {
         readings.of(tile.measurement(), tile.field(), tagsOf(tile), SERIES_MAX + 1);
     if (latest.size() > SERIES_MAX) {
       return withoutHistory(
-          tile, devices, "More than " + SERIES_MAX + " series match; narrow the selection with tags");
+          tile,
+          devices,
+          "More than " + SERIES_MAX + " series match; narrow the selection with tags");
     }
     return new BoardValues.Tile(
         latest,

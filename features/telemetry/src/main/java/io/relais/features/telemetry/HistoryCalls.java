@@ -163,7 +163,9 @@ final class HistoryCalls {
             "Aggregation interval, like `10s`, or `1mo` and `1y` for calendar months and years; the"
                 + " default gives about 600 points")
         .query(
-            "timeZone", String.class, "Time zone, like `Europe/Paris`; dates and steps begin at midnight in this zone")
+            "timeZone",
+            String.class,
+            "Time zone, like `Europe/Paris`; dates and steps begin at midnight in this zone")
         .query(
             "previous",
             boolean.class,

@@ -54,11 +54,16 @@ record HistoryDeletionCalls(Telemetry telemetry, Store store, AuditLog audit, Cl
         .query("field", String.class, "Only the values of this field; default: all fields")
         .query("tag", String[].class, HistoryCalls.TAG_IS)
         .query(
-            "from", String.class, "Start time, like `-1h`, `2027-01-31T12:00:00Z`, or milliseconds since 1970")
+            "from",
+            String.class,
+            "Start time, like `-1h`, `2027-01-31T12:00:00Z`, or milliseconds since 1970")
         .requires("from")
         .query("to", String.class, "End time (exclusive), in the same format as `from`, or `now`")
         .requires("to")
-        .query("timeZone", String.class, "Time zone, like `Europe/Paris`; dates begin at midnight in this zone")
+        .query(
+            "timeZone",
+            String.class,
+            "Time zone, like `Europe/Paris`; dates begin at midnight in this zone")
         .query("dryRun", boolean.class, "Only show how much would be deleted")
         .gives(DeletedPoints.class)
         .handler(call -> run(() -> deleteRange(call)));

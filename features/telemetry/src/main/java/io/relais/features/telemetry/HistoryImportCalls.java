@@ -45,7 +45,8 @@ final class HistoryImportCalls {
             String[].class,
             "An additional column to use as a tag, `site=COLUMN` if the column has a different name, or"
                 + " `site:lyon` to tag all rows. Repeatable")
-        .query("text", String[].class, "A column whose values are kept exactly as written. Repeatable")
+        .query(
+            "text", String[].class, "A column whose values are kept exactly as written. Repeatable")
         .query(
             "decimal",
             String.class,
@@ -64,7 +65,10 @@ final class HistoryImportCalls {
             "timeZone",
             String.class,
             "Time zone for times without an offset; default: the rule's time zone, or UTC")
-        .query("timeFormat", String.class, "Time format, like `dd/MM/yyyy HH:mm`; by default, common formats are detected")
+        .query(
+            "timeFormat",
+            String.class,
+            "Time format, like `dd/MM/yyyy HH:mm`; by default, common formats are detected")
         .requiresUnscopedKey()
         .takesFile()
         .gives(HistoryImport.class)

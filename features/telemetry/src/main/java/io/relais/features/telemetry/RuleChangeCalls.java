@@ -96,10 +96,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
         .givesArrayOf(RulePreview.class)
         .handler(this::preview);
     operations
-        .post(
-            "/api/v1/rules/proposal",
-            Role.OPERATOR,
-            "Propose a data rule from sample messages")
+        .post("/api/v1/rules/proposal", Role.OPERATOR, "Propose a data rule from sample messages")
         .query("yes", String[].class, "The ID of a question to answer with yes. Repeatable")
         .query("no", String[].class, "The ID of a question to answer with no. Repeatable")
         .readOnly()

@@ -182,7 +182,9 @@ public final class Webhook implements AutoCloseable {
   public void close() {
     if (!worker.isStopped() && queue.size() > 0) {
       LOG.warn(
-          "The webhook {} is stopping, so its {} waiting events are lost", settings.name(), queue.size());
+          "The webhook {} is stopping, so its {} waiting events are lost",
+          settings.name(),
+          queue.size());
     }
     worker.close();
   }

@@ -52,7 +52,8 @@ public record BridgeSettings(
                     + " echo messages back. If the remote broker refuses this, Relais connects as a normal client.",
             defaultValue = "true")
         boolean tryPrivate,
-    @Key(value = "Keep-alive interval, 5 to 65535 seconds.", defaultValue = "60s") Duration keepAlive,
+    @Key(value = "Keep-alive interval, 5 to 65535 seconds.", defaultValue = "60s")
+        Duration keepAlive,
     @Key(
             value =
                 "Maximum number of unacknowledged messages in each direction, 1 to 1024. They are held"
@@ -70,10 +71,14 @@ public record BridgeSettings(
             "Topic on the remote broker whose retained message is `1` while the bridge is connected, and"
                 + " `0` otherwise.")
         @Nullable String stateTopic,
-    @Key(value = "If false, the retain flag is cleared on outgoing messages.", defaultValue = "true")
+    @Key(
+            value = "If false, the retain flag is cleared on outgoing messages.",
+            defaultValue = "true")
         @NewKey(3)
         boolean outgoingRetain,
-    @Key(value = "Maximum outgoing messages per second, up to 1000000. `0` means no limit.", defaultValue = "0")
+    @Key(
+            value = "Maximum outgoing messages per second, up to 1000000. `0` means no limit.",
+            defaultValue = "0")
         @NewKey(3)
         int rate,
     @Key("ALPN protocol name for the TLS handshake with `mqtts`, like `x-amzn-mqtt-ca`.") @NewKey(3)

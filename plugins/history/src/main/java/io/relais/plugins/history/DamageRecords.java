@@ -61,7 +61,9 @@ final class DamageRecords {
     }
     onNewFile();
     LOG.error(
-        "The history is damaged, so Relais is starting a new one. The damaged files are now in {}: {}", aside, problem);
+        "The history is damaged, so Relais is starting a new one. The damaged files are now in {}: {}",
+        aside,
+        problem);
     return true;
   }
 

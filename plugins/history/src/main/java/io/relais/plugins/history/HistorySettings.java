@@ -22,13 +22,10 @@ public record HistorySettings(
         Duration retention,
     @Key(value = "Maximum number of series across all measurements.", defaultValue = "100000")
         int series,
-    @Key(
-            value = "Off-heap memory for the database. At least 64MiB.",
-            defaultValue = "256MiB")
+    @Key(value = "Off-heap memory for the database. At least 64MiB.", defaultValue = "256MiB")
         @Applies(Effect.RESTART)
         long memoryBytes,
-    @Key(value = "Query timeout, 1s to 1h.", defaultValue = "10s")
-        Duration queryTimeout)
+    @Key(value = "Query timeout, 1s to 1h.", defaultValue = "10s") Duration queryTimeout)
     implements History.Settings {
 
   public HistorySettings {

@@ -41,7 +41,9 @@ final class UserSql {
   static String checked(Catalog catalog, Database database, String sql) throws SQLException {
     if (sql.length() > SQL_CHARS_MAX || sql.indexOf('\0') >= 0) {
       throw new QueryFailure(
-          "The statement has more than " + SQL_CHARS_MAX + " characters, or contains a NUL character");
+          "The statement has more than "
+              + SQL_CHARS_MAX
+              + " characters, or contains a NUL character");
     }
     if (sql.chars().filter(c -> c == '(').count() > PARENTHESES_MAX) {
       throw new QueryFailure(

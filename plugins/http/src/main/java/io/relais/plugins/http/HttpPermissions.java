@@ -114,8 +114,7 @@ final class HttpPermissions implements PermissionSource {
       try {
         request.setHeader(header.name(), new Secret(header.value(), header.valueFile()).read());
       } catch (IllegalArgumentException e) { // its message quotes the secret
-        throw new IOException(
-            "the header " + header.name() + " contains invalid characters");
+        throw new IOException("the header " + header.name() + " contains invalid characters");
       }
     }
     try {

@@ -18,10 +18,12 @@ public record InfluxSinkSettings(
         String url,
     @Key(value = "Major version of InfluxDB: 1, 2 or 3.", defaultValue = "1", example = "1")
         int version,
-    @Key(value = "Database name, for InfluxDB 1 and 3.", example = "plant") @Nullable String database,
+    @Key(value = "Database name, for InfluxDB 1 and 3.", example = "plant")
+        @Nullable String database,
     @Key(value = "Organization, for InfluxDB 2.", example = "acme") @Nullable String org,
     @Key(value = "Bucket, for InfluxDB 2.", example = "plant") @Nullable String bucket,
-    @Key("Retention policy, for InfluxDB 1. If omitted, the database's default policy is used.") @NewKey(3)
+    @Key("Retention policy, for InfluxDB 1. If omitted, the database's default policy is used.")
+        @NewKey(3)
         @Nullable String retentionPolicy,
     @Key(
             value = "Measurement name. `{rule}` is replaced with the rule name.",

@@ -10,22 +10,23 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys that all clients of Kafka share, besides [ConnectionKeys].
 public record KafkaKeys(
-    @Key(value = "SASL mechanism for authenticating to Kafka.", defaultValue = "plain") Kafka.Sasl sasl,
+    @Key(value = "SASL mechanism for authenticating to Kafka.", defaultValue = "plain")
+        Kafka.Sasl sasl,
     @Key(
             value =
                 "Token endpoint for `oauthbearer`. Relais sends `username` and `password` as the client"
                     + " ID and secret. If omitted, the password is used as the token.",
             setBy = SetBy.FILE)
         @Nullable String tokenUrl,
-    @Key(value = "OAuth scope to request from `token-url`.", setBy = SetBy.FILE) @Nullable String tokenScope,
+    @Key(value = "OAuth scope to request from `token-url`.", setBy = SetBy.FILE)
+        @Nullable String tokenScope,
     @Key(
             value = "PEM file with the CA certificates to trust for `token-url`.",
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path tokenCa,
     @Key(
-            value =
-                "File with additional Kafka client properties, like `compression.type=zstd`.",
+            value = "File with additional Kafka client properties, like `compression.type=zstd`.",
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path propertiesFile) {

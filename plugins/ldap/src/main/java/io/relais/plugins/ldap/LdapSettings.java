@@ -23,7 +23,8 @@ public record LdapSettings(
         @Nullable String userDn,
     @Key("Base DN under which the service account searches for users.") @Nullable String baseDn,
     @Key("User search filter. Defaults to `(uid=${username})`.") @Nullable String filter,
-    @Key("Base DN under which Relais searches for a user's groups. If omitted, users have no groups.")
+    @Key(
+            "Base DN under which Relais searches for a user's groups. If omitted, users have no groups.")
         @Nullable String groupBaseDn,
     @Key(
             "Group search filter, containing `${dn}` or `${username}`. The default matches groups that"

@@ -63,7 +63,9 @@ final class Cbor {
     for (int tag : REFERRING_TAGS) {
       if (parser.getCurrentTags().contains(tag)) {
         throw invalid(
-            "the tag " + tag + " is an extension; configure the sender to write plain maps and strings");
+            "the tag "
+                + tag
+                + " is an extension; configure the sender to write plain maps and strings");
       }
     }
     return switch (parser.currentToken()) {

@@ -112,7 +112,9 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
         }
       } catch (TimeoutException e) {
         throw new IOException(
-            remote.url() + ": no publisher confirm received. The server may be short of memory or disk space", e);
+            remote.url()
+                + ": no publisher confirm received. The server may be short of memory or disk space",
+            e);
       } catch (IOException | ShutdownSignalException e) {
         throw RabbitMq.failure(remote, e);
       }

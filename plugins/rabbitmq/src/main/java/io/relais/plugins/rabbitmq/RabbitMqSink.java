@@ -102,7 +102,8 @@ final class RabbitMqSink implements Sink {
       if (returned.contains(one.id())) {
         receipts.onRefused(
             one,
-            "RabbitMQ: no queue matches the routing key %s; create or bind one".formatted(key(one)));
+            "RabbitMQ: no queue matches the routing key %s; create or bind one"
+                .formatted(key(one)));
       } else if (isAck) {
         receipts.onStored(one);
       }

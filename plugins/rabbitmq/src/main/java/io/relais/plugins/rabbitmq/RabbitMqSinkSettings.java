@@ -24,7 +24,9 @@ public record RabbitMqSinkSettings(
             value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",
             example = "amqp://127.0.0.1:5672")
         String url,
-    @Key(value = "Exchange to publish to. Defaults to `amq.topic` unless `queue` is set.", example = "amq.topic")
+    @Key(
+            value = "Exchange to publish to. Defaults to `amq.topic` unless `queue` is set.",
+            example = "amq.topic")
         @Nullable String exchange,
     @Key(
             value =
@@ -32,7 +34,9 @@ public record RabbitMqSinkSettings(
                     + " `{rule}`. Defaults to `{topic}`.",
             example = "{topic}")
         @Nullable String key,
-    @Key(value = "Queue to publish to. Use it instead of `exchange` and `key`.", example = "readings")
+    @Key(
+            value = "Queue to publish to. Use it instead of `exchange` and `key`.",
+            example = "readings")
         @Nullable String queue,
     @Key(value = RecordFormat.MEANING, defaultValue = "message", example = "message")
         RecordFormat format,

@@ -114,10 +114,14 @@ final class DiskWatch {
     try {
       division.getRaftServer().getServerRpc().startLeaderElection(request.build());
       // Only now, because the output may go to the same disk.
-      LOG.warn("The disk of this node is stalled or very slow, so {} was asked to become the leader", to.getId());
+      LOG.warn(
+          "The disk of this node is stalled or very slow, so {} was asked to become the leader",
+          to.getId());
     } catch (IOException | RuntimeException e) {
       LOG.warn(
-          "The disk of this node is stalled, and {} cannot take over: {}", to.getId(), e.toString());
+          "The disk of this node is stalled, and {} cannot take over: {}",
+          to.getId(),
+          e.toString());
     }
   }
 }

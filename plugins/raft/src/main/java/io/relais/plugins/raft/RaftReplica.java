@@ -121,8 +121,7 @@ final class RaftReplica extends BaseStateMachine {
     while (root.getCause() != null) {
       root = root.getCause(); // only this one says what is wrong with the disk
     }
-    failed.accept(
-        new LogFailure("The cluster log cannot be written: " + root.getMessage(), cause));
+    failed.accept(new LogFailure("The cluster log cannot be written: " + root.getMessage(), cause));
   }
 
   // ---- checkpoints

@@ -33,8 +33,7 @@ public final class Redis {
   public static ServerUrl url(String text) {
     ServerUrl url = ServerUrl.parse(text, "redis", 6379, 6379);
     if (!url.path().matches("\\d{0,4}")) {
-      throw new IllegalArgumentException(
-          "has a path that is not a database number, like /0");
+      throw new IllegalArgumentException("has a path that is not a database number, like /0");
     }
     return url;
   }

@@ -18,7 +18,8 @@ public record RedisPermissionsSettings(
                 "`emqx`: a hash of topics and actions under `key`. `go-auth`: sets like `USER:wacls` and `common:racls`.",
             defaultValue = "emqx")
         Format format,
-    @Key(value = "Redis key of the permissions hash.", defaultValue = "mqtt_acl:${username}") String key,
+    @Key(value = "Redis key of the permissions hash.", defaultValue = "mqtt_acl:${username}")
+        String key,
     @Key("User that Relais connects as.") @Nullable String username,
     @Embedded ConnectionKeys access,
     @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "5s") Duration timeout)

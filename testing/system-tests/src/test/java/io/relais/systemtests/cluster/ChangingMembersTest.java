@@ -114,7 +114,8 @@ class ChangingMembersTest {
     expectStaysOut("n1");
     assertThat(cluster.status("n2", "role")).isEqualTo(Map.of("n2", "leader"));
     Api last = cluster.api("n2");
-    assertThat(last.delete("/api/v1/nodes/n2").is(409).text("detail")).contains("the last voting member");
+    assertThat(last.delete("/api/v1/nodes/n2").is(409).text("detail"))
+        .contains("the last voting member");
     assertThat(last.get("/api/v1/audit").body())
         .contains("DELETE /api/v1/nodes/n1", "DELETE /api/v1/nodes/n3");
 

@@ -86,8 +86,7 @@ class ExternalLogTest {
       assertRefused("A new cluster needs an empty log", cluster.launch("other", "other"));
       cluster.kill("n1");
       cluster.share();
-      assertRefused(
-          "created with a cluster.log of type redis", cluster.launch("n1", "n1", "n2"));
+      assertRefused("created with a cluster.log of type redis", cluster.launch("n1", "n1", "n2"));
 
       redis.del("relais-log");
       await().atMost(TIMEOUT).until(() -> cluster.alarms("n2").contains("does not exist"));

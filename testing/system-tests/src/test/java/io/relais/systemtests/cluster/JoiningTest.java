@@ -244,7 +244,10 @@ class JoiningTest {
         "a different cluster",
         "move the data directory away");
     addresses.put("n2", "n2=127.0.0.1:" + ServerProcess.freePort());
-    assertRefused(() -> open("n2", data("empty"), members("n1", "n2", "n3")), "n2=", "Restore the previous address");
+    assertRefused(
+        () -> open("n2", data("empty"), members("n1", "n2", "n3")),
+        "n2=",
+        "Restore the previous address");
   }
 
   private static void assertRefused(Runnable start, String... words) {

@@ -198,8 +198,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--warm-up",
       paramLabel = "TIME",
-      description =
-          "How long to apply load before measuring (default: ${DEFAULT-VALUE}).")
+      description = "How long to apply load before measuring (default: ${DEFAULT-VALUE}).")
   String warmUp = "2s";
 
   @Option(
@@ -225,8 +224,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--loops",
       paramLabel = "COUNT",
-      description =
-          "Load generator threads, 1 to 64 (default: number of processors, at most 4).")
+      description = "Load generator threads, 1 to 64 (default: number of processors, at most 4).")
   int loops = Math.min(4, Runtime.getRuntime().availableProcessors());
 
   @Option(
@@ -339,8 +337,7 @@ public final class BenchCommand implements Callable<Integer> {
     int at = port != null ? port : webSocket ? (secure ? 8084 : 8083) : secure ? 8883 : 1883;
     within("The port (-p)", at, 1, 65_535);
     if (!webSocketPath.startsWith("/")) {
-      throw wrong(
-          "The WebSocket path (--ws-path) must begin with /, not '" + webSocketPath + "'.");
+      throw wrong("The WebSocket path (--ws-path) must begin with /, not '" + webSocketPath + "'.");
     }
     String secret =
         password != null ? password : username == null ? null : System.getenv("RELAIS_PASSWORD");

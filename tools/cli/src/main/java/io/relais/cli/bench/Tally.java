@@ -44,9 +44,7 @@ final class Tally {
 
   void error(String kind) {
     String known =
-        errors.size() < ERROR_KINDS_MAX || errors.containsKey(kind)
-            ? kind
-            : "other errors";
+        errors.size() < ERROR_KINDS_MAX || errors.containsKey(kind) ? kind : "other errors";
     errors.computeIfAbsent(known, _ -> new LongAdder()).increment();
   }
 

@@ -203,7 +203,9 @@ final class ConnectOptions {
     v5 = versionOf(v5ByDefault);
     if (keepAlive != 0 && (keepAlive < 5 || keepAlive > 65_535)) {
       throw wrong(
-          "The keep alive (-k) must be from 5 to 65535 seconds, or 0 for none, not " + keepAlive + ".");
+          "The keep alive (-k) must be from 5 to 65535 seconds, or 0 for none, not "
+              + keepAlive
+              + ".");
     }
     if (port != null && (port < 1 || port > 65_535)) {
       throw wrong("The port (-p) must be from 1 to 65535, not " + port + ".");

@@ -38,7 +38,8 @@ final class DecodeOptions {
   @Option(
       names = "--proto-message",
       paramLabel = "NAME",
-      description = "Message type in the .proto file. Default: the type that no other message contains.")
+      description =
+          "Message type in the .proto file. Default: the type that no other message contains.")
   @Nullable String protoMessage;
 
   private @Nullable PayloadPrinter printer;

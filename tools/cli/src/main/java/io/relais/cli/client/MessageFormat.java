@@ -67,7 +67,8 @@ final class MessageFormat {
   }
 
   private static IllegalArgumentException incomplete(String format) {
-    return new IllegalArgumentException("The format '" + format + "' ends in the middle of a sequence.");
+    return new IllegalArgumentException(
+        "The format '" + format + "' ends in the middle of a sequence.");
   }
 
   private static char escape(char c) {
@@ -91,11 +92,7 @@ final class MessageFormat {
   private static Piece time(char c) {
     if (Strftime.CONVERSIONS.indexOf(c) < 0) {
       throw new IllegalArgumentException(
-          "Unknown time conversion '@"
-              + c
-              + "': valid letters are "
-              + Strftime.CONVERSIONS
-              + ".");
+          "Unknown time conversion '@" + c + "': valid letters are " + Strftime.CONVERSIONS + ".");
     }
     return new Piece.Time(c);
   }
@@ -128,9 +125,7 @@ final class MessageFormat {
     }
     if (SIZED.indexOf(kind) < 0 && PLAIN.indexOf(kind) < 0) {
       throw new IllegalArgumentException(
-          "Unknown parameter '%"
-              + kind
-              + "': use one of A C D E F I j J l P p q R r S t U x X.");
+          "Unknown parameter '%" + kind + "': use one of A C D E F I j J l P p q R r S t U x X.");
     }
     pieces.add(new Piece.Field(kind, left, zero && !left, width, precision));
     return at;

@@ -19,7 +19,8 @@ record Subscribed(List<String> filters, List<Code> codes, String hint) {
   Subscribed {
     if (codes.size() != filters.size()) {
       throw ClientFailure.general(
-          "The server responded to %d filters with %d codes.".formatted(filters.size(), codes.size()));
+          "The server responded to %d filters with %d codes."
+              .formatted(filters.size(), codes.size()));
     }
   }
 

@@ -49,7 +49,8 @@ final class AccessCommands {
     @Command(
         name = "add",
         mixinStandardHelpOptions = true,
-        description = "Adds a user. Reads the password from RELAIS_NEW_PASSWORD, or prompts for it.")
+        description =
+            "Adds a user. Reads the password from RELAIS_NEW_PASSWORD, or prompts for it.")
     int add(
         @Mixin ApiOptions asked,
         @Option(
@@ -89,7 +90,8 @@ final class AccessCommands {
         @Parameters(
                 index = "1..*",
                 paramLabel = "GROUP",
-                description = "The user's complete list of groups. If omitted, the user is removed from all groups.")
+                description =
+                    "The user's complete list of groups. If omitted, the user is removed from all groups.")
             @Nullable List<String> groups)
         throws IOException {
       return asked.run(
@@ -243,7 +245,8 @@ final class AccessCommands {
   @Command(
       name = "authentication",
       mixinStandardHelpOptions = true,
-      description = "Lists the sources that check user names and passwords, in the order they are tried.")
+      description =
+          "Lists the sources that check user names and passwords, in the order they are tried.")
   static final class Authentication implements Callable<Integer> {
     @Mixin ApiOptions options = new ApiOptions();
 
@@ -316,8 +319,7 @@ final class AccessCommands {
             @Nullable String role,
         @Option(
                 names = "--password",
-                description =
-                    "Set a new password, read from RELAIS_NEW_PASSWORD or a prompt.")
+                description = "Set a new password, read from RELAIS_NEW_PASSWORD or a prompt.")
             boolean password,
         @Parameters(paramLabel = "ACCOUNT", description = "Name of the account.") String username)
         throws IOException {

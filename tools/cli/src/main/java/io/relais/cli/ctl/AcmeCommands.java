@@ -22,7 +22,8 @@ final class AcmeCommands implements Callable<Integer> {
   @Command(
       name = "renew",
       mixinStandardHelpOptions = true,
-      description = "Orders a certificate with a new private key now, or skips the retry delay after a failure.")
+      description =
+          "Orders a certificate with a new private key now, or skips the retry delay after a failure.")
   int renew(@Mixin ApiOptions asked) throws IOException {
     return asked.run(
         api ->

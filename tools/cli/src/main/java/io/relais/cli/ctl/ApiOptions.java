@@ -73,7 +73,8 @@ final class ApiOptions {
   @Option(
       names = "--node",
       paramLabel = "NODE",
-      description = "In a cluster, query only this node. Does not apply to data that all nodes share.")
+      description =
+          "In a cluster, query only this node. Does not apply to data that all nodes share.")
   @Nullable String node;
 
   private @Nullable String password;
@@ -253,7 +254,8 @@ final class ApiOptions {
     if (known == null) {
       known =
           password(
-              "Password for " + Objects.requireNonNullElse(user, "admin") + ": ", "RELAIS_PASSWORD");
+              "Password for " + Objects.requireNonNullElse(user, "admin") + ": ",
+              "RELAIS_PASSWORD");
       if (known.isEmpty()) {
         // The node would count it as a wrong one, and soon refuse the right one as well.
         throw new IOException("No password. Set RELAIS_PASSWORD or RELAIS_KEY");

@@ -43,7 +43,8 @@ final class ClusterCommands implements Callable<Integer> {
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
-      description = "Lists the cluster's nodes, showing the leader and any that are down or lagging.")
+      description =
+          "Lists the cluster's nodes, showing the leader and any that are down or lagging.")
   int status(@Mixin ApiOptions asked) throws IOException {
     return NodeCommands.list(asked);
   }
@@ -63,7 +64,8 @@ final class ClusterCommands implements Callable<Integer> {
               index = "1",
               arity = "0..1",
               paramLabel = "HOST:PORT",
-              description = "Address at which other nodes reach the new node. Optional with cluster.discovery.")
+              description =
+                  "Address at which other nodes reach the new node. Optional with cluster.discovery.")
           @Nullable String address)
       throws IOException {
     return asked.run(
@@ -131,8 +133,7 @@ final class ClusterCommands implements Callable<Integer> {
           boolean waits,
       @Option(
               names = "--status",
-              description =
-                  "Only show progress. The exit code is 1 if clients did not reconnect.")
+              description = "Only show progress. The exit code is 1 if clients did not reconnect.")
           boolean status,
       @Option(names = "--stop", description = "Stop rebalancing.") boolean stop)
       throws IOException {
@@ -180,7 +181,8 @@ final class ClusterCommands implements Callable<Integer> {
     }
     return last.problem() == null
         ? "The nodes were balanced after %d clients were moved.".formatted(last.sent())
-        : "Rebalancing is not running: %s. %d clients were moved.".formatted(last.problem(), last.sent());
+        : "Rebalancing is not running: %s. %d clients were moved."
+            .formatted(last.problem(), last.sent());
   }
 
   @Command(

@@ -42,7 +42,9 @@ final class DeclarationCommands {
 
     @Mixin AllowOrphans orphans = new AllowOrphans();
 
-    @Parameters(paramLabel = "PATH", description = "A folder, or a single file with all declarations.")
+    @Parameters(
+        paramLabel = "PATH",
+        description = "A folder, or a single file with all declarations.")
     Path path = Path.of(".");
 
     @Option(names = "--dry-run", description = "Only show the difference.")
@@ -115,8 +117,7 @@ final class DeclarationCommands {
       difference.warnings().forEach(warning -> options.say("Warning: " + warning));
       if (difference.adopted() > 0) {
         options.say(
-            "Existing entries that these files manage once applied: "
-                + difference.adopted());
+            "Existing entries that these files manage once applied: " + difference.adopted());
       }
       if (!difference.restart().isEmpty()) {
         options.say("Needs a restart: " + String.join(", ", difference.restart()));

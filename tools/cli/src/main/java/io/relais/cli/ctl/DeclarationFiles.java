@@ -155,7 +155,8 @@ final class DeclarationFiles {
     }
     if (field.matches(".*(password|secret|token|key|value)")
         && parser.getString().matches("(.* )?\\$(\\{[A-Z_].*}|[A-Z]+_[A-Z_]+)")) {
-      throw wrong(field, "looks like a variable, but variables are not expanded; write { from-env: NAME }");
+      throw wrong(
+          field, "looks like a variable, but variables are not expanded; write { from-env: NAME }");
     }
     return parser.currentToken() == JsonToken.VALUE_NULL
         ? all.nullNode()

@@ -32,7 +32,8 @@ final class GenerateUsers implements Callable<Integer> {
   @Option(
       names = "--count",
       paramLabel = "N",
-      description = "Add N users, up to 10000. Each name is USER followed by a number, like USER0001.")
+      description =
+          "Add N users, up to 10000. Each name is USER followed by a number, like USER0001.")
   @Nullable Integer count;
 
   @Option(

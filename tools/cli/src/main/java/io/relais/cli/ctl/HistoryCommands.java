@@ -66,10 +66,14 @@ final class HistoryCommands implements Callable<Integer> {
     @Option(
         names = "--from",
         paramLabel = "TIME",
-        description = "Start of the time range, like -10m, -30d or 2027-01-31T12:00:00Z. Default: -1h.")
+        description =
+            "Start of the time range, like -10m, -30d or 2027-01-31T12:00:00Z. Default: -1h.")
     @Nullable String from;
 
-    @Option(names = "--to", paramLabel = "TIME", description = "End of the time range. Default: now.")
+    @Option(
+        names = "--to",
+        paramLabel = "TIME",
+        description = "End of the time range. Default: now.")
     @Nullable String to;
 
     @Option(
@@ -90,7 +94,8 @@ final class HistoryCommands implements Callable<Integer> {
     @Option(
         names = "--time-zone",
         paramLabel = "ZONE",
-        description = "Time zone, like Europe/Paris. Dates and steps begin at midnight in this zone. Default: UTC.")
+        description =
+            "Time zone, like Europe/Paris. Dates and steps begin at midnight in this zone. Default: UTC.")
     @Nullable String timeZone;
 
     @Option(
@@ -244,7 +249,9 @@ final class HistoryCommands implements Callable<Integer> {
               names = "--raw",
               description = "In CSV, do not add ' before strings that begin like a formula.")
           boolean raw,
-      @Option(names = "--parquet", description = "Write Parquet, regardless of the output file name.")
+      @Option(
+              names = "--parquet",
+              description = "Write Parquet, regardless of the output file name.")
           boolean parquet,
       @Parameters(paramLabel = "SQL", description = "For example 'select count(*) from plant'.")
           String sql)
@@ -284,7 +291,9 @@ final class HistoryCommands implements Callable<Integer> {
               names = "--raw",
               description = "In CSV, do not add ' before strings that begin like a formula.")
           boolean raw,
-      @Option(names = "--parquet", description = "Write Parquet, regardless of the output file name.")
+      @Option(
+              names = "--parquet",
+              description = "Write Parquet, regardless of the output file name.")
           boolean parquet,
       @Option(
               names = "--local-time",
@@ -358,12 +367,14 @@ final class HistoryCommands implements Callable<Integer> {
       @Option(
               names = "--time-zone",
               paramLabel = "ZONE",
-              description = "Time zone for timestamps without an offset. Default: the rule's time zone, or UTC.")
+              description =
+                  "Time zone for timestamps without an offset. Default: the rule's time zone, or UTC.")
           @Nullable String zone,
       @Option(
               names = "--time-format",
               paramLabel = "PATTERN",
-              description = "Timestamp format, like 'dd/MM/yyyy HH:mm'. Default: detect common formats.")
+              description =
+                  "Timestamp format, like 'dd/MM/yyyy HH:mm'. Default: detect common formats.")
           @Nullable String format,
       @Option(
               names = "--text",
@@ -553,7 +564,9 @@ final class HistoryCommands implements Callable<Integer> {
       description = "Runs pending deletions now. You cannot undo this.")
   int expire(
       @Mixin ApiOptions asked,
-      @Option(names = "--all", description = "Apply the shorter retention periods of all measurements.")
+      @Option(
+              names = "--all",
+              description = "Apply the shorter retention periods of all measurements.")
           boolean all,
       @Option(
               names = "--trust-clock",

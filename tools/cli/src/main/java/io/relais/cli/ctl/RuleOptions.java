@@ -63,7 +63,8 @@ final class RuleOptions {
   @Option(
       names = "--summary-retention",
       paramLabel = "DURATION",
-      description = "How long the history keeps summaries, like 3650d. Use 'never' to disable expiry.")
+      description =
+          "How long the history keeps summaries, like 3650d. Use 'never' to disable expiry.")
   @Nullable String summaryRetention;
 
   @Option(
@@ -84,7 +85,10 @@ final class RuleOptions {
       description = "Read Protobuf with this .proto file.")
   @Nullable Path proto;
 
-  @Option(names = "--proto-message", paramLabel = "NAME", description = "Message type in the .proto file.")
+  @Option(
+      names = "--proto-message",
+      paramLabel = "NAME",
+      description = "Message type in the .proto file.")
   @Nullable String protoMessage;
 
   @Option(

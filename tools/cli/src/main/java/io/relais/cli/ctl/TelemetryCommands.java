@@ -208,7 +208,10 @@ final class TelemetryCommands implements Callable<Integer> {
               paramLabel = "QUESTION",
               description = "Answer yes to a question in the proposal. Repeatable.")
           @Nullable List<String> yes,
-      @Option(names = "--no", paramLabel = "QUESTION", description = "Answer no to a question in the proposal.")
+      @Option(
+              names = "--no",
+              paramLabel = "QUESTION",
+              description = "Answer no to a question in the proposal.")
           @Nullable List<String> no)
       throws IOException {
     if (topics.size() != 1 && topics.size() != payloads.size()) {

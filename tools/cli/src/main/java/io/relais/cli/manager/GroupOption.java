@@ -14,7 +14,8 @@ final class GroupOption {
   @Option(
       names = {"-g", "--group"},
       paramLabel = "GROUP",
-      description = "Name of the group. Optional if there is only one group, except for create and destroy.")
+      description =
+          "Name of the group. Optional if there is only one group, except for create and destroy.")
   @Nullable String name;
 
   @Option(

@@ -210,9 +210,15 @@ public final class ManagerCommand implements Callable<Integer> {
       description = "Takes an instance out of the cluster, and deletes it.")
   void remove(
       @Mixin ChangeOptions options,
-      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the last instance.")
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "INSTANCE",
+              description = "Default: the last instance.")
           @Nullable String instance,
-      @Option(names = "--force", description = "Remove the instance even if its host is unreachable.") boolean force)
+      @Option(
+              names = "--force",
+              description = "Remove the instance even if its host is unreachable.")
+          boolean force)
       throws IOException {
     List<Instance> all = options.group.files().read().instances();
     String name = instance == null ? all.getLast().name() : instance;
@@ -226,7 +232,9 @@ public final class ManagerCommand implements Callable<Integer> {
             + name
             + where
             + ". The other instances keep all data."
-            + (all.size() == 3 ? "\nTwo instances will remain, and neither works without the other." : ""),
+            + (all.size() == 3
+                ? "\nTwo instances will remain, and neither works without the other."
+                : ""),
         name);
     change(
         options,
@@ -289,8 +297,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Mixin ChangeOptions options,
       @Option(
               names = "--new-authority",
-              description =
-                  "Also replace the CA, which invalidates all earlier certificates.")
+              description = "Also replace the CA, which invalidates all earlier certificates.")
           boolean newAuthority)
       throws IOException {
     change(
@@ -308,8 +315,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Mixin ChangeOptions options,
       @Option(names = "--keep-data", description = "Only uninstall. Keep the data and the group.")
           boolean keepData,
-      @Option(names = "--force", description = "Skip unreachable hosts.")
-          boolean force)
+      @Option(names = "--force", description = "Skip unreachable hosts.") boolean force)
       throws IOException {
     if (options.group.name == null) {
       throw new InvalidInputException("name the group to destroy with --group");
@@ -425,7 +431,10 @@ public final class ManagerCommand implements Callable<Integer> {
       description = "Opens a shell on the host of an instance.")
   int ssh(
       @Mixin GroupOption option,
-      @Parameters(arity = "0..1", paramLabel = "INSTANCE", description = "Default: the first instance.")
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "INSTANCE",
+              description = "Default: the first instance.")
           @Nullable List<String> names)
       throws IOException {
     try (ManagedGroup group = openForReading(option.files(), option)) {

@@ -58,7 +58,8 @@ final class NewGroup {
   @Option(
       names = "--docker-version",
       paramLabel = "VERSION",
-      description = "Version of the docker.io package. The newest is used by default, or if apt does not offer this version.")
+      description =
+          "Version of the docker.io package. The newest is used by default, or if apt does not offer this version.")
   @Nullable String dockerVersion;
 
   @Option(
@@ -76,7 +77,8 @@ final class NewGroup {
   @Option(
       names = "--listen",
       paramLabel = "ADDRESS",
-      description = "Listen address for MQTT and WebSocket. Default: 127.0.0.1 on this machine, 0.0.0.0 on remote hosts.")
+      description =
+          "Listen address for MQTT and WebSocket. Default: 127.0.0.1 on this machine, 0.0.0.0 on remote hosts.")
   @Nullable String listen;
 
   @Option(

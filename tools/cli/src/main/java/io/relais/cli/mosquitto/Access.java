@@ -178,7 +178,7 @@ final class Access {
           throw new IOException(
               source
                   + ": the access rules would exceed 1 MiB, which is too large for a configuration; use"
-                      + " pattern lines with %u instead of lines for each user");
+                  + " pattern lines with %u instead of lines for each user");
         }
         boolean evadesPrefix =
             rule.allows()

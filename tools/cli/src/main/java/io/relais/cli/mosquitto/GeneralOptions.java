@@ -45,7 +45,9 @@ final class GeneralOptions {
           needless("log_timestamp", "every log line has a timestamp"),
           needless("log_timestamp_format", "every log line has a timestamp"),
           needless("persistence_file", "the store is a folder of files"),
-          needless("pid_file", "the process stays in the foreground, so its parent knows the process ID"),
+          needless(
+              "pid_file",
+              "the process stays in the foreground, so its parent knows the process ID"),
           needless("psk_file", "only a listener with psk_hint uses it"),
           needless("set_tcp_nodelay", "it is always set"),
           needless("user", "the process runs as the user who starts it"),
@@ -54,13 +56,16 @@ final class GeneralOptions {
           lacking("allow_zero_length_clientid", "a client without an ID gets one"),
           lacking("auto_id_prefix", "generated client IDs begin with relais-"),
           lacking(
-              "check_retain_source", "a retained message is kept if its publisher loses its permissions"),
+              "check_retain_source",
+              "a retained message is kept if its publisher loses its permissions"),
           lacking("max_inflight_bytes", "only the number of messages in flight has a limit"),
           lacking("memory_limit", "set -Xmx in RELAIS_JVM_OPTIONS"),
           lacking("queue_qos0_messages", "QoS 0 messages are not queued for offline clients"),
           lacking(
               "retain_available", "clients may retain messages, unless an access rule denies it"),
-          lacking("upgrade_outgoing_qos", "a message is never delivered at a higher QoS than it was published with"));
+          lacking(
+              "upgrade_outgoing_qos",
+              "a message is never delivered at a higher QoS than it was published with"));
 
   private final Map<String, Line> options = new LinkedHashMap<>();
   private final List<Line> logTypes = new ArrayList<>();
@@ -115,7 +120,8 @@ final class GeneralOptions {
     limits.put("payload-bytes", payload);
     Line packet = options.get("max_packet_size");
     if (packet != null) {
-      report.note(packet, "limits the whole packet, but limits.payload-bytes limits only the payload");
+      report.note(
+          packet, "limits the whole packet, but limits.payload-bytes limits only the payload");
     }
     if (options.containsKey("max_inflight_messages")) {
       limits.put("max-inflight", limit("max_inflight_messages", 65_535));

@@ -138,7 +138,7 @@ record Line(Path file, int number, String key, String value) {
           throw new IOException(
               line.where()
                   + ": the included files total more than 16 MiB; include only configuration folders, and"
-                      + " each only once");
+                  + " each only once");
         }
       }
     }
@@ -184,7 +184,8 @@ record Line(Path file, int number, String key, String value) {
       byte[] bytes = in.readNBytes(bytesMax + 1);
       if (bytes.length > bytesMax) {
         throw new IOException(
-            "%s is larger than %d MiB, which is too large for a configuration file".formatted(file, bytesMax >> 20));
+            "%s is larger than %d MiB, which is too large for a configuration file"
+                .formatted(file, bytesMax >> 20));
       }
       return bytes;
     }

@@ -56,8 +56,7 @@ final class Report {
 
   Imported with(Path source, Map<String, Object> configuration) {
     var yaml =
-        new StringBuilder(
-            Yaml.comment("Imported from " + source + " by `relais config import`."));
+        new StringBuilder(Yaml.comment("Imported from " + source + " by `relais config import`."));
     comment("LEFT OUT:", leftOut, yaml);
     comment("Not imported, or different in Relais:", notes, yaml);
     yaml.append('\n').append(Yaml.of(configuration));

@@ -189,7 +189,8 @@ final class ColumnNames {
     seen.addAll(columns);
     if (seen.size() > 10 * Rule.FIELDS_MAX
         || !columns.stream().map(Texts::name).allMatch(Rule::isName)) {
-      throw FileText.wrong("A file can have up to 2,000 columns, with names of 1 to 200 characters.");
+      throw FileText.wrong(
+          "A file can have up to 2,000 columns, with names of 1 to 200 characters.");
     }
     columns.stream().filter(knownTags::contains).forEach(one -> tags.putIfAbsent(one, one));
     for (String tag : knownTags) {

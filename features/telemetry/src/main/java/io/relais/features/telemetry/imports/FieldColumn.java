@@ -187,7 +187,8 @@ final class FieldColumn {
       firstText = texts++ == 0 ? text : firstText;
       if (text.regionMatches(true, 0, "bad", 0, 3)) {
         findings.note(
-            name + " marks some rows as bad. Their values are stored, unless you delete these rows.");
+            name
+                + " marks some rows as bad. Their values are stored, unless you delete these rows.");
       }
       if (cell.toString().length() > Values.TEXT_MAX) {
         findings.note("Strings in " + name + " are truncated to 1,024 characters.");

@@ -159,7 +159,9 @@ final class TimeColumns {
                 "UTC" + requireNonNullElse(told.group(2), "").replaceFirst("^(.)(\\d:)", "$10$2"));
       } catch (DateTimeException e) {
         throw FileText.wrong(
-            "The header specifies the time zone " + told.group() + ". Set a valid time zone with --time-zone.");
+            "The header specifies the time zone "
+                + told.group()
+                + ". Set a valid time zone with --time-zone.");
       }
     }
     names.stream()
@@ -266,7 +268,7 @@ final class TimeColumns {
               "The time "
                   + written.text()
                   + " is before the year 2000, or in the future. Numbers are read as Unix timestamps,"
-                      + " unless --time-format says otherwise. In a spreadsheet, format the column as a date.")
+                  + " unless --time-format says otherwise. In a spreadsheet, format the column as a date.")
           : noTime(written);
     }
   }
@@ -276,7 +278,7 @@ final class TimeColumns {
         "\""
             + Texts.cut(written.text(), 80)
             + "\" is not a time. Specify its format with --time-format, like 'dd/MM/yy HH:mm', choose"
-                + " another --time-column, or delete the row if it contains totals.");
+            + " another --time-column, or delete the row if it contains totals.");
   }
 
   private String usual(Written time) throws Unreadable {

@@ -50,7 +50,9 @@ final class HistoryLossCheck {
     // A new node of a cluster has nothing yet, and copies the history of another node.
     if (own < offset && (own > 0 || !store.isShared())) {
       LOG.warn(
-          "The history is missing the last {} messages of the rule {}", offset - own, stream.name());
+          "The history is missing the last {} messages of the rule {}",
+          offset - own,
+          stream.name());
       long now = clock.millis();
       history.reportLoss(
           new StreamBatch(

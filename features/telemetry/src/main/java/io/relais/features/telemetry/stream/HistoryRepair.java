@@ -198,9 +198,7 @@ final class HistoryRepair {
       return true;
     } catch (IOException e) {
       LOG.warn(
-          "The history of {} could not be copied: {}. This node will retry",
-          other,
-          e.getMessage());
+          "The history of {} could not be copied: {}. This node will retry", other, e.getMessage());
       return false;
     }
   }

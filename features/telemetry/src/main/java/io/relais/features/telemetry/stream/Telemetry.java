@@ -472,7 +472,9 @@ public final class Telemetry implements AutoCloseable {
       feed.awaitHistory();
     } catch (IOException e) {
       throw new IOException(
-          "the deletion is recorded, but has not been applied to this node's history yet: " + e.getMessage(), e);
+          "the deletion is recorded, but has not been applied to this node's history yet: "
+              + e.getMessage(),
+          e);
     }
     feed.awaitOtherHistories();
   }

@@ -35,9 +35,7 @@ public final class TelemetryHealth {
           "messages.received", "Messages that a data rule has recorded", rule.received());
       meters.counter("messages.failed", "Messages that a data rule could not read", rule.failed());
       meters.gauge(
-          "backlog.bytes",
-          "Size of the messages waiting for a rule's sinks",
-          rule.backlogBytes());
+          "backlog.bytes", "Size of the messages waiting for a rule's sinks", rule.backlogBytes());
     }
     for (SinkStatus sink : sinks) {
       if (sink.isOnDuty() && !sink.rules().isEmpty()) {

@@ -57,7 +57,8 @@ class ReshaperTest {
     publisher = "$rule/air";
     assertThat(at(0, "1")).isEmpty();
     publisher = "$rule/air/other";
-    assertThatThrownBy(() -> at(0, "1")).hasMessageContaining("has passed through the rules air, other");
+    assertThatThrownBy(() -> at(0, "1"))
+        .hasMessageContaining("has passed through the rules air, other");
   }
 
   @Test
