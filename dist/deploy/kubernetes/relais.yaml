@@ -162,7 +162,7 @@ spec:
                     app.kubernetes.io/instance: "relais"
       containers:
         - name: relais
-          image: "registry.example.com/relais:1.1.0"
+          image: "registry.example.com/relais:1.2.0"
           imagePullPolicy: IfNotPresent
           env:
             - name: RELAIS_NODE_ID
