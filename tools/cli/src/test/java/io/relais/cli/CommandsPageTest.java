@@ -44,8 +44,8 @@ class CommandsPageTest {
         """
         # Commands
 
-        `--help` after any command prints the same as this page. In the source tree, write `./relais` for `relais`. \
-        [operations.md](operations.md#start-signals-exit-codes) has the exit codes.
+        This page lists all `relais` commands and their options. Add `--help` to any command to see the same information in the terminal. In a source checkout, run `./relais` instead of `relais`. \
+        For exit codes, see [operations.md](operations.md#start-signals-exit-codes).
 
         This page is generated. To change it, see [CONTRIBUTING.md](../CONTRIBUTING.md#docs).
 

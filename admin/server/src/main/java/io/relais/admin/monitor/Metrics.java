@@ -226,7 +226,7 @@ public final class Metrics {
     var text =
         new StringBuilder(
             """
-     # HELP relais_ack_seconds Time from a PUBLISH to its acknowledgement, for a sample of those that wait for the store or other nodes
+     # HELP relais_ack_seconds Time from a PUBLISH to its acknowledgement, sampled from messages that wait for the store or other nodes
      # TYPE relais_ack_seconds histogram
      """);
     for (long micros = 1 << 7; micros <= 1 << 24; micros *= 2) {

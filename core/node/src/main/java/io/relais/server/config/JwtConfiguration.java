@@ -58,7 +58,7 @@ public record JwtConfiguration(
     @Key(
             value =
                 "Claim with the groups of the client, as a list or a single name. Rules can apply"
-                    + " to groups. Each claim can be a path, like `realm_access.roles`.",
+                    + " to groups. Any claim setting can be a path, like `realm_access.roles`.",
             defaultValue = "groups")
         String groupsClaim,
     @Key(

@@ -25,7 +25,7 @@ public record LayoutConfiguration(
         @Nullable String protoMessage,
     @Key("Path to an array whose elements are processed as separate readings.")
         @Nullable String readings,
-    @Key("Field that contains the name for a reading's values.") @Nullable String nameField,
+    @Key("Field whose value is used as the name of a reading.") @Nullable String nameField,
     @Key("Field that contains a reading's values. Other fields are not read as values.")
         @Nullable String valueField,
     @Key("Payload fields to store as tags, to distinguish devices.") List<String> tags,

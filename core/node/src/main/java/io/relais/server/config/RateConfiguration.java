@@ -10,7 +10,7 @@ public record RateConfiguration(
     @Key(
             value =
                 "Connections per second. Relais refuses excess connections (0x9F; 3.x: code 3). For this"
-                    + " and the following settings, `0` means no limit. After one idle second, the full number"
+                    + " and the following settings, `0` means no limit. After one idle second, a full second's quota"
                     + " can arrive in a burst.",
             defaultValue = "0",
             setBy = SetBy.SCOPE)

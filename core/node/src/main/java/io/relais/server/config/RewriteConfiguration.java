@@ -14,8 +14,8 @@ public record RewriteConfiguration(
         RewriteAction action,
     @Key(
             "Topics that the rule applies to, as a topic filter like `y/+/z/#`. For subscriptions,"
-                + " Relais matches the client's filter as if it were a topic. For this and the next two"
-                + " settings, Relais ignores the `$share/<group>/`, `$exclusive/` and `$delayed/<seconds>/` prefixes.")
+                + " Relais matches the client's filter as if it were a topic. For `source-topic`, `regex` and"
+                + " `destination`, Relais ignores the `$share/<group>/`, `$exclusive/` and `$delayed/<seconds>/` prefixes.")
         String sourceTopic,
     @Key(
             "Regular expression that Relais searches for in the topic, in RE2 syntax. Up to 1024"

@@ -24,7 +24,7 @@ public record RuleConfiguration(
         @Nullable String filter,
     @Key(
             "Applies only to clients with this user name. `''` matches only clients without a user name."
-                + " Default for this and the next five settings: any.")
+                + " If omitted, `username`, `client-id`, `address`, `certificate`, `group` and `listener` match any client.")
         @Nullable String username,
     @Key(
             "Applies only to this client ID. In a connect rule, `%u` stands for the user name, and a"

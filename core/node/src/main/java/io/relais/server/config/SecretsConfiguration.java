@@ -27,7 +27,7 @@ public record SecretsConfiguration(
         @Nullable Path keyFile,
     @Key(
             "Whether the encryption key is kept in the store, and therefore included in backups and"
-                + " exports. Default: keep the current state, which is initially `true` only for data created"
+                + " exports. If unset, the previous choice stays in effect. The initial value is `false`, or `true` for data created"
                 + " before 1.1.0.")
         @Applies(Effect.NOW)
         @NewKey(4)

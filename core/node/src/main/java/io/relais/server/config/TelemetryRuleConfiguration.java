@@ -48,7 +48,7 @@ public record TelemetryRuleConfiguration(
         @Nullable String timeField,
     @Key("Unit of numeric timestamps. Default: inferred from the magnitude.")
         @Nullable Unit timeUnit,
-    @Key("Alarms on values or on silence. At most 20.") List<Alarm> alarms,
+    @Key("Alarms for out-of-range or missing values. At most 20.") List<Alarm> alarms,
     @Embedded @NewKey(3) LayoutConfiguration layout,
     @Key(
             "How long the history keeps the 15-minute summaries of numeric values. Default: as long as"

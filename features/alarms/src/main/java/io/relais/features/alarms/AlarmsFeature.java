@@ -198,7 +198,7 @@ public final class AlarmsFeature implements Feature {
                     "alarm.active", "Active alarms", alarms.active(kind), "name", kind.name()));
     meters.counter(
         "notifications.dropped",
-        "Notifications that a channel permanently rejected, or that could not stay queued",
+        "Notifications that a channel permanently rejected, or that were dropped from the retry queue",
         queue.dropped());
     context
         .registeredLimits()
@@ -206,7 +206,7 @@ public final class AlarmsFeature implements Feature {
             one ->
                 meters.counter(
                     "limit.reached",
-                    "How often a limit has made the node drop, skip or forget something",
+                    "Number of times the node discarded data or skipped work because it reached a limit",
                     one.count(),
                     "limit",
                     one.key()));

@@ -32,7 +32,7 @@ public record BridgeSettings(
                 + " addresses are tried in order.")
         String url,
     @Key(
-            "Which messages cross the bridge. The first matching entry sets the topic. 1 to 100 entries.")
+            "Topics that the bridge forwards. The first matching entry determines the destination topic. 1 to 100 entries.")
         List<BridgeTopicConfiguration> topics,
     @Key(
             value =

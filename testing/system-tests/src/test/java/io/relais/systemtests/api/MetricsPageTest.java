@@ -31,10 +31,10 @@ class MetricsPageTest {
       """
       # Metrics
 
-      These are all metrics of `GET /metrics`. [monitoring.md](monitoring.md#prometheus) says how to read them, \
-      and [guarantees.md](guarantees.md#when-a-message-is-dropped) explains the reasons of dropped messages.
+      This page lists all metrics that `GET /metrics` returns. See [monitoring.md](monitoring.md#prometheus) for how to scrape them, \
+      and [guarantees.md](guarantees.md#when-a-message-is-dropped) for the reasons why messages are dropped.
 
-      Each node reports only itself. Most counters begin at 0 when it starts; those of data rules and sinks go on. `relais_cluster_*` exist only in a cluster. \
+      Each node reports its own metrics. Most counters reset to 0 when the node restarts, but data rule and sink counters keep their values. The `relais_cluster_*` metrics exist only in a cluster. \
       Each bridge, data rule, sink, source, webhook, plugin, tenant and queue has its own series.
 
       This page is generated. To change it, see [CONTRIBUTING.md](../CONTRIBUTING.md#docs).

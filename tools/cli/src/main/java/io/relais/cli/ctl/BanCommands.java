@@ -58,7 +58,7 @@ final class BanCommands implements Callable<Integer> {
           @Nullable String time,
       @Option(names = "--reason", paramLabel = "TEXT", description = "Reason, for other operators.")
           @Nullable String reason,
-      @Parameters(paramLabel = "VALUE", description = "Who.") String value)
+      @Parameters(paramLabel = "VALUE", description = "Client ID, user or address.") String value)
       throws IOException {
     if (until != null && time != null) {
       throw asked.wrong("Use either --until or --for, not both");

@@ -34,7 +34,7 @@ final class DeclarationCommands {
       mixinStandardHelpOptions = true,
       description =
           "Shows how the node or cluster differs from a folder of YAML files, and applies all changes or"
-              + " none. Removes only previously declared entries.")
+              + " none. An entry that is missing from the files is removed only if an earlier 'apply' declared it.")
   static final class Apply implements Callable<Integer> {
     private static final int DIFFERS = 3;
 

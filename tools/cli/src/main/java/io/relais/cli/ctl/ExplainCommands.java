@@ -59,7 +59,7 @@ final class ExplainCommands {
             int qos,
         @Option(
                 names = {"-r", "--retain"},
-                description = "Retained.")
+                description = "Treat the message as retained.")
             boolean retain)
         throws IOException {
       return asked.run(

@@ -303,7 +303,7 @@ final class HistoryCommands implements Callable<Integer> {
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(
               paramLabel = "FIELD",
-              description = "Default: all fields, without aggregation.",
+              description = "Field to export. Default: all fields, without aggregation.",
               arity = "0..1")
           @Nullable String field)
       throws IOException {

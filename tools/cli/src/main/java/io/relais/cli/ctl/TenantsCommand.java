@@ -51,7 +51,7 @@ final class TenantsCommand implements Callable<Integer> {
       name = "release",
       mixinStandardHelpOptions = true,
       description =
-          "Lets the former members of a tenant connect without a tenant. They then see all tenants.")
+          "Lets the former members of a tenant connect without a tenant. They can then see the topics of all tenants.")
   int release(
       @Mixin ApiOptions asked,
       @Parameters(index = "0", paramLabel = "TENANT", description = "Name of the tenant.")

@@ -64,7 +64,7 @@ public final class ManagerCommand implements Callable<Integer> {
       "An archive or image from 'relais package'. Default: this program.";
   private static final String EMQX_SIGN_IN =
       "Sign in as admin with the password public. EMQX then asks for a new one.";
-  private static final String ALL_IS = "Default: all.";
+  private static final String ALL_IS = "Instance names. Default: all instances.";
 
   private interface Change {
     void make(ManagedGroup group) throws IOException;
@@ -213,7 +213,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(
               arity = "0..1",
               paramLabel = "INSTANCE",
-              description = "Default: the last instance.")
+              description = "Instance to remove. Default: the last instance.")
           @Nullable String instance,
       @Option(
               names = "--force",
@@ -389,7 +389,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(
               arity = "0..1",
               paramLabel = "INSTANCE",
-              description = "Default: the first instance that responds.")
+              description = "Instance to connect to. Default: the first instance that responds.")
           @Nullable List<String> names)
       throws IOException, InterruptedException {
     try (ManagedGroup group = openForReading(option.files(), option)) {
@@ -434,7 +434,7 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(
               arity = "0..1",
               paramLabel = "INSTANCE",
-              description = "Default: the first instance.")
+              description = "Instance to connect to. Default: the first instance.")
           @Nullable List<String> names)
       throws IOException {
     try (ManagedGroup group = openForReading(option.files(), option)) {
