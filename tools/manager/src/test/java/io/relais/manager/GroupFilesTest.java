@@ -26,7 +26,7 @@ class GroupFilesTest {
      {settings: {a: &x b, c: *x}}                                  | in quotes
           {settings: {a: 1.10}}                                         | in quotes
           {provider: ssh}                                               | has no instances
-     {provider: ssh, instance: []}                                 | instance is not a key
+     {provider: ssh, instance: []}                                 | instance is not a known setting
      {provider: ssh, package: ../../etc}                           | package must be
      {provider: ssh, settings: {data: /}}                          | the manager sets 'data'
      {provider: ssh, instances: [{name: a, address: b}]}           | a needs a host

@@ -224,7 +224,7 @@ class ExternalEntriesTest {
   @Test
   void a_new_cluster_refuses_a_log_that_is_in_use() {
     assertThatThrownBy(() -> LogCursor.begin(server, UUID.randomUUID(), Clock.SYSTEM))
-        .hasMessageContaining("records of another cluster");
+        .hasMessageContaining("records from another cluster");
   }
 
   /// @return its index, when a heartbeat has followed it

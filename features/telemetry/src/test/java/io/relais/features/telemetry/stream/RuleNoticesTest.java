@@ -25,7 +25,7 @@ class RuleNoticesTest {
           """
       'fields': [{'from': 't'}] | {'other': 1}                                  | no-point    | Check the rule's fields
       'readings': 'r'           | {'r': []}                                     | no-point    | readings
-      'ignore': ['q=0']         | {'a': {'v': 0, 'q': 0}}                       | bad-quality | "a" is bad
+      'ignore': ['q=0']         | {'a': {'v': 0, 'q': 0}}                       | bad-quality | bad quality for "a"
       'ignore': []              | {'n': 1, 'a': [[[[[[[[1]]]]]]]]}              | too-large   | computed field
       """)
   void what_is_left_out_is_told_with_a_way_out(
