@@ -98,7 +98,7 @@ record StartupConfiguration(
     }
     if (!stored.values().isEmpty()) {
       LOG.info(
-          "Revision {} of the configuration is active. The API set {}",
+          "Revision {} of the configuration is active. Settings changed through the API: {}",
           stored.revision(),
           String.join(", ", new TreeSet<>(stored.values().keySet())));
     }

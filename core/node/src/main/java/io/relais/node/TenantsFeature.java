@@ -54,7 +54,7 @@ final class TenantsFeature implements Feature {
     int former = members.former(context.configuration()).size();
     if (former > 0) {
       LOG.warn(
-          "Former members of tenants are locked out: {}. 'relais ctl tenants former' lists them",
+          "Users, groups and listeners locked out because they lost their tenant: {}. 'relais ctl tenants former' lists them",
           former);
     }
     context.broker().documentChanges().follow(TenantMembers.COLLECTION, access::recheckTenants);

@@ -202,7 +202,7 @@ public final class DataDirectory implements AutoCloseable {
         boolean isImported = name.equals(HISTORY) && Files.exists(path.resolve(IMPORTING));
         if (!isImported && !Set.of(LOCK, IMPORTING, LOST_AND_FOUND).contains(name)) {
           throw new IOException(
-              "The directory %s is not empty (it contains %s); an import needs a new or empty directory"
+              "The directory %s is not empty (it contains %s); an import or restore needs a new or empty directory"
                   .formatted(path.toAbsolutePath().normalize(), name));
         }
       }

@@ -236,7 +236,8 @@ final class StoreCommand implements Runnable {
         isIsolated
             ? "  This copy is isolated, even if you use a configuration file. Only authentication and"
                 + " authorization sources stay enabled."
-            : "  A configuration file can add more. If the original node is still running, restore with"
+            : "  Connections defined in a configuration file are not listed."
+ + " If the original node is still running, restore with"
                 + " --isolated, or this copy will take its messages.");
   }
 

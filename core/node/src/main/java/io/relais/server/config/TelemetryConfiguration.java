@@ -78,7 +78,7 @@ public record TelemetryConfiguration(
                 "rules." + name + ".to",
                 to.equals(Rule.HISTORY)
                     ? "needs the history. " + NoHistory.MISSING
-                    : "needs the sink '%s'; keep or add that sink, or choose from: %s"
+                    : "needs the sink '%s', which is not in this configuration; add the sink, or choose from: %s"
                         .formatted(to, String.join(", ", destinations)));
           }
         });

@@ -138,7 +138,7 @@ public record TenantConfiguration(
         all.values().stream().anyMatch(one -> !one.users.isEmpty() || !one.groups.isEmpty());
     return goesByLogin && listeners.stream().noneMatch(ListenerConfiguration::tenantsOnly)
         ? Optional.of(
-            "A client that belongs to no tenant sees the topics of all tenants. Set tenants-only on the"
+            "A client that belongs to no tenant sees the topics of all tenants. Set tenants-only: true on the"
                 + " listeners that tenants use")
         : Optional.empty();
   }

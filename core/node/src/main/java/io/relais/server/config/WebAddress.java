@@ -17,7 +17,7 @@ public final class WebAddress {
     try {
       url = new URI(text);
     } catch (URISyntaxException e) {
-      return "is not a URL: " + e.getReason();
+      return "is not a URL like https://example.com/path: " + e.getReason();
     }
     String scheme = String.valueOf(url.getScheme());
     String host = Urls.host(url);

@@ -74,13 +74,13 @@ public record InfluxSinkSettings(
         isNeeded == (value != null),
         key,
         isNeeded
-            ? "is missing; InfluxDB with version: %d needs it".formatted(version)
+            ? "is missing; it is required for InfluxDB version %d".formatted(version)
             : notFor(version),
         "version");
   }
 
   private static String notFor(int version) {
-    return "does not apply to InfluxDB with version: " + version;
+    return "does not apply to InfluxDB version " + version;
   }
 
   public Endpoint endpoint() {

@@ -18,7 +18,7 @@ class HttpSettingsTest {
       delimiter = '|',
       value = {
         "type=influxdb url=https://h | database is missing",
-        "type=influxdb url=https://h bucket=b | bucket does not apply to InfluxDB with version: 1",
+        "type=influxdb url=https://h bucket=b | bucket does not apply to InfluxDB version 1",
         "type=influxdb url=https://h version=2 bucket=b | org is missing",
         "type=influxdb url=https://h version=4 database=d | it must be 1 to 3",
         "type=influxdb url=https://h?p=hunter2 database=d | url has parameters",
@@ -27,7 +27,7 @@ class HttpSettingsTest {
         "type=http url=https://h password=hunter2 | username is missing",
         "type=http url=https://h username=u token=hunter2 | set only one of them",
         "type=http url=https://h database=d | database does not apply to HTTP",
-        "type=influxdb url=https://h version=3 database=d username=u | username does not apply to InfluxDB with version: 3",
+        "type=influxdb url=https://h version=3 database=d username=u | username does not apply to InfluxDB version 3",
         "type=htp url=https://h | did you mean http?"
       })
   void a_mistake_in_a_sink_is_explained_without_secrets(String keys, String message) {

@@ -592,7 +592,7 @@ public final class ManagerCommand implements Callable<Integer> {
     print("");
     table(List.of(group.status()));
     if (group.group().instances().size() == 2) {
-      print("warning: with two instances, neither works without the other; add a third");
+      print("warning: a cluster with two instances cannot tolerate a failure; add a third");
     }
   }
 
