@@ -77,7 +77,7 @@ public final class Reloads implements Feature {
       List<String> warnings = review.review(plan.configuration(), false).warnings();
       plan.apply();
       onApplied(warnings);
-      LOG.info("Reloaded the configuration: {} settings changed", plan.changes().size());
+      LOG.info("Reloaded the configuration. Changed settings: {}", plan.changes().size());
       return;
     } catch (RunningConfiguration.ConfigRejectedException e) {
       errors = e.errors().stream().map(one -> one.field() + ": " + one.message()).toList();

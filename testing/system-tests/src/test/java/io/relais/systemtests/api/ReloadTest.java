@@ -34,7 +34,7 @@ class ReloadTest {
       int unchanged = topicAliases(clients);
       Files.writeString(file, "limits:\n  topic-alias: 6\n");
       hangUp(relais);
-      awaitOutput(relais, "limits.topic-alias becomes 6, from 5");
+      awaitOutput(relais, "limits.topic-alias changed to 6 from 5");
 
       assertThat(unchanged).isEqualTo(5);
       assertThat(topicAliases(clients)).isEqualTo(6);

@@ -274,7 +274,7 @@ class ClientHabitsTest {
               () ->
                   assertThat(relais.output())
                       .containsPattern(
-                          "Disconnected 'camera' from 127.0.0.1 .* 14000\\d+ bytes .* limits.payload-bytes"));
+                          "Disconnected 'camera' from 127.0.0.1 .* 14000\\d+ bytes; .* limits.payload-bytes"));
     }
   }
 
