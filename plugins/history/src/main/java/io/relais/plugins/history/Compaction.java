@@ -29,7 +29,15 @@ final class Compaction {
     }
     nextLookMillis = nowMillis + 7 * TimeRange.DAY;
     database.deletedRows = 0;
-    database.run("CHECKPOINT"); // frees the blocks of deleted rows
+    try {
+      database.run("CHECKPOINT"); // frees the blocks of deleted rows
+    } catch (SQLException e) {
+      if (!Failures.isCheckpointBlocked(Database.problem(e))) {
+        throw e;
+      }
+      tryAgainLater(nowMillis);
+      return false;
+    }
     return database.read(
         "SELECT used_blocks * block_size, free_blocks * block_size FROM pragma_database_size() WHERE database_name = current_database()",
         row -> row.next() && isWorthIt(row.getLong(1), row.getLong(2), spareBytes));

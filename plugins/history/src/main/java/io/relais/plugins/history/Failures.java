@@ -32,6 +32,11 @@ final class Failures {
     return UNREADABLE.matcher(problem).find();
   }
 
+  /// Whether a checkpoint was refused because a running query still needs older versions of rows.
+  static boolean isCheckpointBlocked(String problem) {
+    return problem.startsWith("TransactionContext Error: Cannot CHECKPOINT");
+  }
+
   /// Whether the cause is not in the files, so that new files would not help.
   static boolean isOfSurroundings(String problem, @Nullable Path folder) {
     return OF_SURROUNDINGS.matcher(problem.replace(String.valueOf(folder), "")).find();
