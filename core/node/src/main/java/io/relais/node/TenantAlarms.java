@@ -72,7 +72,7 @@ final class TenantAlarms {
   private static String mixedMessage(Client client) {
     return ("The listener %s serves tenants, but has admitted the client '%s' (%s) without a"
             + " tenant, so only access rules keep that client from the topics of all tenants."
- + " Set tenants-only: true on the listener"
+            + " Set tenants-only: true on the listener"
             + " to refuse such clients, or false if you intend this")
         .formatted(
             client.listener(),

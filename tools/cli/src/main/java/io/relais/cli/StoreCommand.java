@@ -237,7 +237,7 @@ final class StoreCommand implements Runnable {
             ? "  This copy is isolated, even if you use a configuration file. Only authentication and"
                 + " authorization sources stay enabled."
             : "  Connections defined in a configuration file are not listed."
- + " If the original node is still running, restore with"
+                + " If the original node is still running, restore with"
                 + " --isolated, or this copy will take its messages.");
   }
 

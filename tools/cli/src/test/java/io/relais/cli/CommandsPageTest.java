@@ -110,7 +110,10 @@ class CommandsPageTest {
   /// `ApiOptions` gives "API options".
   private static String title(Class<?> mixin) {
     String word = mixin.getSimpleName().replace("Options", "").replaceAll("(?<=.)(?=[A-Z])", " ");
-    return (word.length() <= 3 ? word.toUpperCase(Locale.ROOT) : word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT)) + " options";
+    return (word.length() <= 3
+            ? word.toUpperCase(Locale.ROOT)
+            : word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+        + " options";
   }
 
   private void addArguments(List<ArgSpec> arguments) {

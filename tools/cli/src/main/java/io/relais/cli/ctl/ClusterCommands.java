@@ -213,7 +213,8 @@ final class ClusterCommands implements Callable<Integer> {
     return asked.run(
         api -> {
           api.call("PUT", "/api/v1/cluster/finalize", null);
-          asked.say("The upgrade is finalized. The cluster uses the newest format of this version.");
+          asked.say(
+              "The upgrade is finalized. The cluster uses the newest format of this version.");
         });
   }
 }

@@ -103,7 +103,8 @@ final class MessageCommands {
     @Option(
         names = {"-f", "--filter"},
         paramLabel = "FILTER",
-        description = "Topic filter. Default: #, which leaves out topics that begin with a dollar sign.")
+        description =
+            "Topic filter. Default: #, which leaves out topics that begin with a dollar sign.")
     @Nullable String filter;
 
     @Mixin Limit limit = new Limit();

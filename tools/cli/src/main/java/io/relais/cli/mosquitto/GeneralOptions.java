@@ -107,7 +107,11 @@ final class GeneralOptions {
     if (location != null) {
       var data = location.path().resolve("relais");
       configuration.put("data", data);
-      report.note(location, "becomes data: " + data + ". The retained messages and sessions in mosquitto.db are not imported");
+      report.note(
+          location,
+          "becomes data: "
+              + data
+              + ". The retained messages and sessions in mosquitto.db are not imported");
     }
   }
 
