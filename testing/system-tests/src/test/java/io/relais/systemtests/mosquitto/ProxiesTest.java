@@ -78,7 +78,7 @@ class ProxiesTest {
 
   private Relais node(int number) throws IOException {
     String yaml =
-        Manual.documented("proxies", "The nodes")
+        Manual.documented("proxies", "Configure the nodes")
             .replace("10.0.0.10", "127.0.0.1")
             .replace("0.0.0.0", "10.0.0." + number);
     return node(withStandIns(yaml, "10\\.0\\.0\\.\\d:\\d+"), standIn("api" + number).getPort());

@@ -218,9 +218,9 @@ class InfluxSinkTest {
     assertThat(destination(DATABASE, InfluxProcess.USER, InfluxProcess.PASSWORD).test())
         .contains("accepts writes");
     assertThatThrownBy(destination(DATABASE, "guest", "wrong")::test)
-        .hasMessageContaining("answered 401");
+        .hasMessageContaining("responded with 401");
     assertThatThrownBy(destination(DATABASE, "guest", "of-the-guest")::test)
-        .hasMessageContaining("answered 403");
+        .hasMessageContaining("responded with 403");
     assertThatThrownBy(destination("missing", "guest", "of-the-guest")::test)
         .hasMessageContaining("'missing' does not exist, and Relais cannot create it");
   }
