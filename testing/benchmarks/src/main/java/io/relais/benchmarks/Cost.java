@@ -4,16 +4,16 @@ package io.relais.benchmarks;
 /// processors, which the nodes shared with the load generator. A test finds each figure in its
 /// source.
 enum Cost {
-  LOG_RATE("31,398", " messages/s", "stored by a cluster", "cluster.txt"),
-  ACK_MICROS("45,351", " us", "until PUBACK at that rate", "cluster.txt"),
-  QUIET_ACK_MICROS("10,813", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
-  MOVE_MILLIS("12,234", " ms", "for 10,000 clients to return", "cluster.txt"),
-  ELECTION_MILLIS("267", "", "ms without a leader, the longest", "cluster.txt"),
-  RESUME_RATE("3,820", "", "sessions/s resumed by a single node", "durability.txt"),
-  ACCEPT_RATE("6,877", "", "connections/s of a warm node", "run.txt"),
-  FILTER_BYTES("453", " bytes", "for a filter in the topic tree", "scale.txt"),
-  CONNECTION_KIB("4.9", " KiB", "for a connection with a subscription", "performance.md"),
-  LOGIN_RATE("11", " logins", "a second with Argon2id", "performance.md");
+  LOG_RATE("73,146", " messages/s", "stored by a cluster", "cluster.txt"),
+  ACK_MICROS("18,743", " us", "until PUBACK at that rate", "cluster.txt"),
+  QUIET_ACK_MICROS("5,997", " us", "until PUBACK at 5,000 a second", "cluster.txt"),
+  MOVE_MILLIS("9,153", " ms", "for 10,000 clients to return", "cluster.txt"),
+  ELECTION_MILLIS("200", "", "ms without a leader, the longest", "cluster.txt"),
+  RESUME_RATE("7,065", "", "sessions/s resumed by a single node", "durability.txt"),
+  ACCEPT_RATE("11,007", "", "connections/s of a warm node", "run.txt"),
+  FILTER_BYTES("786", " bytes", "for a filter in the topic tree", "scale.txt"),
+  CONNECTION_KIB("6.2", " KiB", "for a connection with a subscription", "performance.md"),
+  LOGIN_RATE("25", " logins", "a second with Argon2id", "performance.md");
 
   private final String figure;
   private final String unit;
