@@ -84,7 +84,7 @@
     <placeholder.phase>package</placeholder.phase>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jackson.version>3.2.4</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -95,20 +95,20 @@
     <msgpack.version>0.9.12</msgpack.version>
     <angus-mail.version>2.0.5</angus-mail.version>
     <wire.version>7.2.2</wire.version>
-    <postgresql.version>42.7.14</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
-    <unboundid.version>7.0.5</unboundid.version>
+    <unboundid.version>7.0.7</unboundid.version>
     <kafka.version>4.4.0</kafka.version>
-    <amqp-client.version>5.37.0</amqp-client.version>
+    <amqp-client.version>5.37.1</amqp-client.version>
     <jedis.version>7.5.3</jedis.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <password4j.version>1.8.4</password4j.version>
     <re2j.version>1.8</re2j.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <acme4j.version>4.0.0</acme4j.version>
     <bouncycastle.version>1.86</bouncycastle.version>
-    <hivemq-client.version>1.4.1</hivemq-client.version>
+    <hivemq-client.version>1.4.2</hivemq-client.version>
     <saslprep.version>2.2</saslprep.version>
     <scram.version>3.2</scram.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -119,16 +119,16 @@
     <surefire.version>3.6.1</surefire.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <playwright.version>1.62.0</playwright.version>
     <helm-java.version>0.0.21</helm-java.version>
     <fabric8.version>7.8.0</fabric8.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>1.36.1</google-java-format.version>
   </properties>
 
@@ -644,7 +644,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
