@@ -32,9 +32,7 @@ final class Micro {
           "-XX:+UseSerialGC",
           "-Xms2g",
           "-Xmx2g",
-          "-Dslf4j.internal.verbosity=ERROR", // it would tell that there is nothing to log to
-          "-Dio.netty.buffer.checkBounds=false",
-          "-Dio.netty.buffer.checkAccessible=false");
+          "-Dslf4j.internal.verbosity=ERROR"); // it would tell that there is nothing to log to
 
   private static final String USAGE =
       """

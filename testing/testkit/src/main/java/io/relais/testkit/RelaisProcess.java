@@ -164,12 +164,10 @@ public final class RelaisProcess implements BrokerUnderTest {
     return command;
   }
 
-  /// Without those that would turn off the checks of Netty.
   private static List<String> launcherOptions() {
     try {
       return Files.readAllLines(Commands.inRepository("dist/packaging/jvm.options")).stream()
           .filter(line -> line.startsWith("-"))
-          .filter(line -> !line.matches("-Dio\\.netty\\.(buffer|leakDetection)\\..*"))
           .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
