@@ -258,7 +258,7 @@ public final class ClusterNode {
               member -> members.roster().votes(member),
               settings.tls(),
               own.phase() == Membership.Phase.CREATING ? List.of(settings.node()) : List.of(),
-              settings.timeout(),
+              settings.electionTimeout(),
               open.peers::sendEntry,
               open.peers.logLinks()),
           replica,

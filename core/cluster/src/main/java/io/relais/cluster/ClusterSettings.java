@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param discovery a DNS name with the addresses of all nodes; null: there is none
 /// @param tls null: the connections between the nodes are not encrypted
 /// @param data the data directory
-/// @param timeout how long the others wait for a silent leader, at least
+/// @param electionTimeout how long the others wait for a silent leader, at least
 /// @param diskReserveBytes if less of the disk is free, messages are refused
 /// @param log keeps the log; null: the nodes keep it themselves
 public record ClusterSettings(
@@ -31,7 +31,7 @@ public record ClusterSettings(
     @Nullable InetSocketAddress discovery,
     @Nullable NodeTls tls,
     Path data,
-    Duration timeout,
+    Duration electionTimeout,
     long diskReserveBytes,
     @Nullable LogServer log) {
 
