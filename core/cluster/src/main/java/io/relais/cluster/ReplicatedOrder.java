@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -122,6 +123,7 @@ final class ReplicatedOrder implements Order {
   private @Nullable Iterator<Command.Disown> toDisown; // while it joins; null: not known yet
   private long madeNanos; // the last entry of this node
   private long sequence;
+  private final LeaderLoss leaderLoss = new LeaderLoss();
   private @Nullable String leader; // as it was last told
 
   /// Starts to read the log.
@@ -417,12 +419,13 @@ final class ReplicatedOrder implements Order {
 
   private void reportLeader() {
     String now = log.leader();
-    if (!Objects.equals(now, leader)) {
-      leader = now;
-      if (now != null) {
-        own.replication.onLeader(now);
-        LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
-      } else if (isExternal) {
+    if (now != null && !now.equals(leader)) {
+      own.replication.onLeader(now);
+      LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
+    }
+    leader = now;
+    if (leaderLoss.needsWarning(now != null, clock.nanos())) {
+      if (isExternal) {
         LOG.warn("The cluster's log is not responding: nothing is acknowledged until it responds");
       } else if (peers == null || !peers.isLogPaused()) {
         LOG.warn(
@@ -791,7 +794,7 @@ final class ReplicatedOrder implements Order {
     ReplicatedLog.Status status = log.status();
     Arrived next = arrived.peek();
     long applied = next == null ? status.given() : Math.min(status.given(), next.at.index() - 1);
-    // A node whose disk hangs does not learn of commits.
+    // The log does not learn of commits while the disk hangs, or while this node has stepped aside.
     Map<String, Presence> others = peers == null ? Map.of() : peers.present();
     long newest =
         Math.max(
@@ -801,25 +804,21 @@ final class ReplicatedOrder implements Order {
         status.voters(),
         log.silent(AbsentNodes.SILENCE_MAX),
         peers == null ? Map.of() : peers.addresses(),
-        status.committed(),
+        newest,
         applied,
         log.external(),
         slow.names(),
         check.differing(),
-        obstacle(status.leader()),
+        obstacle(status, others),
         lag.isBehind(applied, newest, clock.nanos()),
         log.diskWait());
   }
 
   /// See [ClusterView#obstacle].
-  private @Nullable String obstacle(@Nullable String leading) {
+  private @Nullable String obstacle(ReplicatedLog.Status status, Map<String, Presence> others) {
+    String leading = status.leader();
     if (leading == null) {
-      boolean isLost =
-          peers != null
-              && members != null
-              && !isExternal
-              && members.roster().isLostWith(Presence.empty(peers.present().values()));
-      return isLost ? "a majority. " + StartDiagnosis.ONLY_COPY : null;
+      return peers == null || isExternal ? null : missingMajority(status.voters(), others);
     }
     if (peers != null && !isExternal && peers.isSilentFor(leading, LEADER_SILENCE_MAX)) {
       return "the leader %s at %s; check the network and its firewall"
@@ -830,6 +829,19 @@ final class ReplicatedOrder implements Order {
         ? null
         : "the cluster's log, for which a change has waited %d s; check the disks and the network"
             .formatted(waited / 1_000);
+  }
+
+  private @Nullable String missingMajority(Set<String> voters, Map<String, Presence> others) {
+    if (members != null && members.roster().isLostWith(Presence.empty(others.values()))) {
+      return "a majority. " + StartDiagnosis.ONLY_COPY;
+    }
+    var down = new TreeSet<>(voters);
+    down.remove(node);
+    down.removeAll(others.keySet());
+    return down.isEmpty()
+        ? null
+        : "a majority of %s; start the nodes that are down (%s), or repair the network between them"
+            .formatted(String.join(", ", new TreeSet<>(voters)), String.join(", ", down));
   }
 
   @Override

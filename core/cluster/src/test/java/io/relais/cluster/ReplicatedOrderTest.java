@@ -1,9 +1,12 @@
 package io.relais.cluster;
 
+import static io.relais.cluster.Fakes.fake;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Receipt;
 import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
@@ -24,6 +27,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -179,5 +184,48 @@ class ReplicatedOrderTest {
     var take = new Command.TakeExclusive("new", "n1", order.incarnation(), "t");
     assertThat(own.state.apply(take, 2)).isEqualTo(Outcome.DONE);
     order.close();
+  }
+
+  @Test
+  void a_node_without_a_quorum_names_the_voters_that_are_down() {
+    assertThat(viewWithoutLeader(TestPresence.healthy("n3")).missing())
+        .isEqualTo(
+            "a majority of n1, n2, n3, n4; start the nodes that are down (n2, n4), or repair the"
+                + " network between them");
+  }
+
+  @Test
+  void a_node_that_has_stepped_aside_knows_how_far_it_is_behind() {
+    ClusterView view =
+        viewWithoutLeader(
+            TestPresence.of("n2").applied(70).build(),
+            TestPresence.of("n3").applied(50).build(),
+            TestPresence.of("n4").applied(60).build());
+
+    assertThat(view.committed() - view.applied()).isEqualTo(40);
+  }
+
+  /// The view of n1, one of four voters, whose log has ended at entry 10.
+  private static ClusterView viewWithoutLeader(Presence... others) {
+    Map<String, Presence> present =
+        Stream.of(others).collect(Collectors.toMap(Presence::node, other -> other));
+    PeerView peers = fake(PeerView.class, method -> method.equals("present") ? present : Map.of());
+    ReplicatedLog log =
+        fake(
+            ReplicatedLog.class,
+            method ->
+                switch (method) {
+                  case "status" ->
+                      new ReplicatedLog.Status(null, 1, Set.of("n1", "n2", "n3", "n4"), 10, 10);
+                  case "silent" -> Set.of();
+                  case "diskWait" -> Duration.ZERO;
+                  default -> null;
+                });
+    var own = new NodeState(new HeapTables(), new ManualClock());
+    var entries = new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1);
+    var order = new ReplicatedOrder("n1", entries, new Requests(), _ -> log, null, peers, null, 0);
+    ClusterView view = order.cluster();
+    order.close();
+    return view;
   }
 }

@@ -1,5 +1,6 @@
 package io.relais.cluster;
 
+import static io.relais.cluster.Fakes.fake;
 import static io.relais.cluster.TestPresence.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +12,6 @@ import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.ManualClock;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -73,15 +72,6 @@ class StartupTest {
                 });
     var members = new KnownMembers(settings, membership, _ -> {}, _ -> {});
     return new Startup(settings, members, peers, node, clock);
-  }
-
-  /// @param results the result of each method, by its name
-  private static <T> T fake(Class<T> type, Function<String, @Nullable Object> results) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, _) -> results.apply(method.getName())));
   }
 
   private @Nullable Object record(String event, @Nullable Object result) {
