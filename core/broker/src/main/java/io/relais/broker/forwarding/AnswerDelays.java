@@ -36,6 +36,10 @@ final class AnswerDelays {
     }
   }
 
+  void forget(String node) {
+    lateNanos.remove(node);
+  }
+
   /// The nodes that were late in [#SECONDS_MIN] different seconds of the last [#WINDOW].
   Set<String> slowNodes(long nowNanos) {
     lateNanos.values().forEach(times -> times.removeIf(time -> nowNanos - time > WINDOW.toNanos()));

@@ -373,6 +373,7 @@ public final class Barrier {
   /// Call this before the subscribers of the node are forgotten.
   synchronized void closed(String node) {
     other(node).link = null;
+    delays.forget(node); // the next link may lead to a new process
     updateLeases();
     stopWaiting();
   }

@@ -185,4 +185,21 @@ class LeaseTest {
 
     assertThat(done).isTrue();
   }
+
+  @Test
+  void the_delays_of_a_node_are_forgotten_when_it_restarts() {
+    for (int second = 0; second < 15; second++) {
+      subscriber.barrier.catchUp(() -> done.set(true));
+      pass(500);
+      exchange();
+      pass(500);
+      exchange();
+    }
+    assertThat(subscriber.barrier.delayingNodes()).containsExactly("other");
+
+    subscriber.barrier.closed("other");
+    subscriber.barrier.opened("other");
+
+    assertThat(subscriber.barrier.delayingNodes()).isEmpty();
+  }
 }
