@@ -21,7 +21,12 @@ import java.util.stream.Stream;
 
 /// API calls that list, acknowledge and mute alarms.
 record AlarmCalls(
-    Alarms alarms, AlarmLog alarmLog, Incidents incidents, AuditLog audit, NodeRpc questions) {
+    Alarms alarms,
+    RemoteAlarms remote,
+    AlarmLog alarmLog,
+    Incidents incidents,
+    AuditLog audit,
+    NodeRpc questions) {
   void addTo(Operations operations) {
     operations
         .get("/api/v1/alarms", Role.VIEWER, "List active alarms, oldest first")
@@ -62,13 +67,21 @@ record AlarmCalls(
   private Items<Alarm> active(Call call) {
     String after = call.cursor();
     List<Alarm> found =
-        Stream.concat(alarms.active().stream(), alarmLog.ofOthers().stream())
+        ofAllNodes()
             .filter(ofNode(call))
             .sorted(Comparator.comparing(Alarm::id))
             .filter(one -> after == null || one.id().compareTo(after) > 0)
             .limit(call.limit() + 1L)
             .toList();
-    return Pages.first(found, call, Alarm::id, this::described);
+    Items<Alarm> page = Pages.first(found, call, Alarm::id, this::described);
+    String chosen = questions.chosen(call);
+    List<String> missing =
+        remote.missing().stream().filter(node -> chosen == null || chosen.equals(node)).toList();
+    return new Items<>(page.items(), page.next(), missing.isEmpty() ? null : missing);
+  }
+
+  private Stream<Alarm> ofAllNodes() {
+    return Stream.concat(alarms.active().stream(), remote.active().stream());
   }
 
   private Alarm described(Alarm alarm) {
@@ -77,7 +90,7 @@ record AlarmCalls(
 
   private Alarm alarm(Call call) {
     String id = call.path("id");
-    return alarms.active().stream()
+    return ofAllNodes()
         .filter(one -> one.id().equals(id))
         .findFirst()
         .or(() -> Optional.ofNullable(alarmLog.get(id)))

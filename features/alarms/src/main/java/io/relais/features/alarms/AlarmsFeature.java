@@ -8,6 +8,7 @@ import io.relais.cluster.ClusterControl;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.NodeProblem;
 import io.relais.cluster.Store;
+import io.relais.features.alarms.RemoteAlarms.Active;
 import io.relais.node.ApiParts;
 import io.relais.node.Feature;
 import io.relais.node.FeatureContext;
@@ -17,6 +18,7 @@ import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Trouble;
+import io.relais.rest.NodeRpc;
 import io.relais.runtime.Threads;
 import io.relais.runtime.Worker;
 import java.time.Duration;
@@ -43,6 +45,7 @@ public final class AlarmsFeature implements Feature {
   private final Store store;
   private final AlarmLog log;
   private final Alarms alarms;
+  private final RemoteAlarms remote;
   private final AlarmWatch kernel;
   private final ClusterWatch cluster;
   private final PluginWatch plugins;
@@ -61,6 +64,18 @@ public final class AlarmsFeature implements Feature {
     ApiParts api = context.api();
     log = new AlarmLog(context.broker());
     alarms = new Alarms(store.node(), store::logTimeMillis, new TimeIds("%019d", store), log);
+    NodeRpc.Question<Boolean, Active> active =
+        api.questions()
+            .define(
+                "active-alarms",
+                Boolean.class,
+                Active.class,
+                unused -> new Active(alarms.active()));
+    remote =
+        new RemoteAlarms(
+            store.node(),
+            log::ofOthers,
+            nodes -> active.askEach(nodes, true, NodeRpc.SHORT_TIMEOUT));
     kernel =
         new AlarmWatch(
             context.broker(),
@@ -81,7 +96,8 @@ public final class AlarmsFeature implements Feature {
     notifier = new Notifier(documents, conditions, channels, incidents, queue);
     notifications = Worker.virtual("notifier", notifier);
 
-    context.routes(new AlarmCalls(alarms, log, incidents, api.audit(), api.questions())::addTo);
+    context.routes(
+        new AlarmCalls(alarms, remote, log, incidents, api.audit(), api.questions())::addTo);
     context.routes(
         new ChannelCalls(
                 store,
@@ -150,6 +166,7 @@ public final class AlarmsFeature implements Feature {
           control != null && control.isUpgradePending());
       cluster.checkConfiguration(
           context.running().rejectionReason(), context.running().unappliedLimits());
+      remote.refresh(problems, context.api().questions().others());
     }
     plugins.check(context.clock().instant());
     if (context.listeners().isReady()) {
@@ -165,7 +182,7 @@ public final class AlarmsFeature implements Feature {
     Map<String, Trouble.Origin> origins = features.check(context.registeredAlarms());
     List<Alarm> active =
         store.leads()
-            ? Stream.concat(alarms.active().stream(), log.ofOthers().stream()).toList()
+            ? Stream.concat(alarms.active().stream(), remote.active().stream()).toList()
             : List.of();
     if (notifier.see(active, origins)) {
       notifications.wake();

@@ -117,6 +117,15 @@ class SickNodeTest {
     cluster.awaitAlarm("n1", "n3 has stepped aside");
     assertThat(cluster.readiness("n3")).isEqualTo(503);
     publisher.publishRetained("t", "without n3", 1);
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> {
+              assertThat(cluster.api("n1").get("/api/v1/alarms?node=n3").is(200).body())
+                  .contains("node-stepped-aside", "disk-nearly-full");
+              assertThat(cluster.api("n3").get("/api/v1/alarms?node=n1").is(200).body())
+                  .contains("node-stepped-aside");
+            });
 
     cluster.kill("n2");
     await()

@@ -1,0 +1,86 @@
+package io.relais.features.alarms;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.relais.api.Alarm;
+import io.relais.cluster.NodeProblem;
+import io.relais.rest.NodeAnswers;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The active alarms of the other nodes. They normally come from the [AlarmLog]. But a node that
+/// has stepped aside can neither store its own alarms nor read newer ones, so alarms from and for
+/// such a node are requested directly.
+///
+/// Owner: the thread `relais-alarms` calls [#refresh]. Any thread may call the other methods.
+final class RemoteAlarms {
+  /// The response of a node: its own active alarms.
+  record Active(List<Alarm> alarms) {}
+
+  private static final NodeAnswers<Active> NONE =
+      new NodeAnswers<>(new TreeMap<>(), new TreeMap<>(), null);
+
+  private final String ownNode;
+  private final Supplier<List<Alarm>> stored;
+  private final Function<Set<String>, NodeAnswers<Active>> request;
+  private volatile NodeAnswers<Active> responses = NONE;
+
+  /// @param stored the active alarms of the other nodes in the store
+  /// @param request queries some nodes, with a short timeout
+  RemoteAlarms(
+      String ownNode,
+      Supplier<List<Alarm>> stored,
+      Function<Set<String>, NodeAnswers<Active>> request) {
+    this.ownNode = ownNode;
+    this.stored = stored;
+    this.request = request;
+  }
+
+  void refresh(List<NodeProblem> problems, Set<String> otherNodes) {
+    Set<String> nodes = new TreeSet<>();
+    problems.stream()
+        .filter(problem -> problem.kind() == NodeProblem.Kind.STEPPED_ASIDE)
+        .forEach(problem -> nodes.add(problem.node()));
+    if (nodes.remove(ownNode)) {
+      nodes.addAll(otherNodes);
+    }
+    // After a node has returned, its alarms would otherwise seem to end until they are stored.
+    responses
+        .byNode()
+        .forEach(
+            (node, response) -> {
+              if (!ids(node, response.alarms).equals(ids(node, stored.get()))) {
+                nodes.add(node);
+              }
+            });
+    responses = nodes.isEmpty() ? NONE : request.apply(nodes);
+  }
+
+  private static Set<String> ids(String node, List<Alarm> alarms) {
+    return alarms.stream()
+        .filter(alarm -> node.equals(alarm.node()))
+        .map(Alarm::id)
+        .collect(toSet());
+  }
+
+  List<Alarm> active() {
+    NodeAnswers<Active> latest = responses;
+    return Stream.concat(
+            stored.get().stream()
+                .filter(
+                    alarm -> alarm.node() == null || !latest.byNode().containsKey(alarm.node())),
+            latest.answers().stream().flatMap(response -> response.alarms.stream()))
+        .toList();
+  }
+
+  /// The nodes whose alarms may be outdated, because they did not respond or run version 1.2.
+  List<String> missing() {
+    return Objects.requireNonNullElse(responses.missing(), List.of());
+  }
+}
