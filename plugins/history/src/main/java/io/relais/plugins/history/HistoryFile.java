@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
+import io.relais.storage.FolderChanges;
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -45,14 +45,11 @@ final class HistoryFile implements AutoCloseable {
     T read(Database database) throws SQLException;
   }
 
-  /// Changes when a file in the folder is created or deleted. The time alone is too coarse to tell
-  /// the deletion of the log from the creation of the next one.
-  private record FolderVersion(FileTime modified, boolean hasLog) {}
-
   final Path exports;
   final long memoryBytes;
   final DamageRecords damageRecords;
   private final @Nullable Path folder;
+  private final @Nullable FolderChanges folderChanges;
   private final RetentionClock clock;
   private final ReentrantLock writing = new ReentrantLock(true);
   private final ReentrantReadWriteLock using =
@@ -63,7 +60,6 @@ final class HistoryFile implements AutoCloseable {
   private int damages; // since the last points were written
   private @Nullable Path recoveredLog; // its copy, if the database was opened with a damaged log
   private volatile BooleanSupplier keepsOldFormat = () -> false;
-  private @Nullable FolderVersion syncedFolder;
   private boolean isClockRestored;
   private boolean closed;
 
@@ -71,6 +67,10 @@ final class HistoryFile implements AutoCloseable {
   HistoryFile(@Nullable Path folder, long memoryBytes, RetentionClock clock) {
     this.clock = clock;
     this.folder = folder;
+    this.folderChanges =
+        folder == null
+            ? null
+            : new FolderChanges(folder, () -> TimeUnit.MILLISECONDS.toNanos(clock.steadyMillis()));
     this.damageRecords = new DamageRecords(folder);
     this.memoryBytes = memoryBytes;
     exports =
@@ -124,15 +124,8 @@ final class HistoryFile implements AutoCloseable {
   /// After each checkpoint, DuckDB creates a new log, and syncs the log but not its folder. A power
   /// cut could then lose that file, with points that the store has already deleted.
   private void syncFolderIfChanged() throws IOException {
-    if (folder == null) {
-      return;
-    }
-    var current =
-        new FolderVersion(
-            Files.getLastModifiedTime(folder), Files.exists(folder.resolve(LOG_NAME)));
-    if (!current.equals(syncedFolder)) {
-      PrivateFiles.sync(folder);
-      syncedFolder = current;
+    if (folderChanges != null) {
+      folderChanges.ifChanged(() -> PrivateFiles.sync(requireNonNull(folder)));
     }
   }
 

@@ -1,14 +1,12 @@
 package io.relais.plugins.raft;
 
+import io.relais.storage.FolderChanges;
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// The folder in which Ratis keeps the files of the log. Ratis syncs the files, but not their
 /// names: on some file systems, a power cut could remove a whole file of acknowledged entries. It
@@ -16,38 +14,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread that opens the log, then the one that writes it.
 final class LogFolder {
-  /// The time of the last change is only this exact, so the same time can stand for two changes.
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
   private final Path folder;
-  private @Nullable FileTime changed; // null: not synced yet
-  private long seenNanos; // when that time was first read
-  private boolean settled;
+  private final FolderChanges changes;
+  private boolean areParentsSynced;
   private Set<Path> synced = Set.of();
 
   LogFolder(Path folder) {
     this.folder = folder;
+    this.changes = new FolderChanges(folder, System::nanoTime);
   }
 
   /// Syncs the names of the files if there may be new ones. Costs one look at the folder otherwise.
   void sync() throws IOException {
-    long now = System.nanoTime();
-    if (changed == null) {
+    if (!areParentsSynced) {
       // It is two levels below the folder of the log, and Ratis has created both.
       PrivateFiles.sync(folder.resolve("../.."));
       PrivateFiles.sync(folder.resolve(".."));
+      areParentsSynced = true;
     }
-    FileTime change = Files.getLastModifiedTime(folder);
-    if (!change.equals(changed)) {
-      changed = change;
-      seenNanos = now;
-      settled = false;
-    }
-    if (!settled) {
-      syncNewFiles();
-      PrivateFiles.sync(folder);
-      settled = now - seenNanos > TICK_NANOS;
-    }
+    changes.ifChanged(
+        () -> {
+          syncNewFiles();
+          PrivateFiles.sync(folder);
+        });
   }
 
   /// A process that was killed can leave entries that it wrote and never synced. The next one reads

@@ -1,0 +1,53 @@
+package io.relais.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tells from the modification time of a folder whether its file names need a sync. Changes within
+/// one tick of the file system's clock get the same time, so a time can be trusted only after a
+/// sync that began when its tick was over.
+///
+/// Owner: one thread at a time.
+public final class FolderChanges {
+  private static final Duration FINE_TICK = Duration.ofMillis(50);
+
+  /// For file systems that store whole seconds. FAT stores only even seconds.
+  private static final Duration COARSE_TICK = Duration.ofSeconds(2).plus(FINE_TICK);
+
+  /// Syncs the folder.
+  public interface Sync {
+    void run() throws IOException;
+  }
+
+  private final Path folder;
+  private final LongSupplier nanoTime;
+  private @Nullable FileTime modified;
+  private long seenNanos; // when that time was first read
+  private boolean isSettled;
+
+  public FolderChanges(Path folder, LongSupplier nanoTime) {
+    this.folder = folder;
+    this.nanoTime = nanoTime;
+  }
+
+  /// Runs the sync if a file may have been created, renamed or deleted since the last sync.
+  public void ifChanged(Sync sync) throws IOException {
+    FileTime current = Files.getLastModifiedTime(folder);
+    long now = nanoTime.getAsLong();
+    if (!current.equals(modified)) {
+      modified = current;
+      seenNanos = now;
+      isSettled = false;
+    }
+    if (!isSettled) {
+      sync.run();
+      Duration tick = current.toInstant().getNano() == 0 ? COARSE_TICK : FINE_TICK;
+      isSettled = now - seenNanos > tick.toNanos();
+    }
+  }
+}
