@@ -40,6 +40,9 @@ final class PortAdvice {
 
   private final Set<Integer> busy = new LinkedHashSet<>();
 
+  /// The replacement for each port that is in use, by setting.
+  private final Map<String, Integer> freePorts = new LinkedHashMap<>();
+
   /// The settings to change, with their new values.
   private final Map<String, String> changes = new LinkedHashMap<>();
 
@@ -72,7 +75,7 @@ final class PortAdvice {
     List<ListenerConfiguration> listeners = configuration.listeners();
     for (int i = 0; i < listeners.size(); i++) {
       if (listeners.get(i).transport() != Transport.UNIX) {
-        addresses.put("listeners." + i + ".bind", listeners.get(i).hostPort());
+        addresses.put(listenerSetting(i), listeners.get(i).hostPort());
       }
     }
     if (hasAdmin) {
@@ -88,6 +91,10 @@ final class PortAdvice {
     }
   }
 
+  private static String listenerSetting(int index) {
+    return "listeners." + index + ".bind";
+  }
+
   private void findChanges() {
     ClusterConfiguration cluster = configuration.cluster();
     Set<Integer> reserved = new HashSet<>();
@@ -100,6 +107,7 @@ final class PortAdvice {
           if (Ports.isInUse(new InetSocketAddress(address.host(), address.port()))) {
             int free = freePortAbove(address, reserved);
             reserved.add(free);
+            freePorts.put(setting, free);
             busy.add(address.port());
             if (cluster != null && setting.equals(CLUSTER_BIND)) {
               changeCluster(cluster, address.port(), free);
@@ -154,12 +162,13 @@ final class PortAdvice {
   /// The settings come last in a line, so that no punctuation is copied with them.
   private String text(boolean isEmbedded) {
     String ports = busy.stream().map(String::valueOf).collect(joining(", "));
-    return "%s in use, probably by %s. Stop that program, or use %s%s. To change the configuration, %s"
+    return "%s in use, probably by %s. Stop that program, or use %s%s.%s To change the configuration, %s"
         .formatted(
             busy.size() == 1 ? "Port " + ports + " is" : "Ports " + ports + " are",
             likelyCause(),
             busy.size() == 1 ? "another port" : "other ports",
             clusterNote,
+            isEmbedded ? "" : clientNote(),
             isEmbedded ? builderCalls() : options());
   }
 
@@ -167,6 +176,18 @@ final class PortAdvice {
     return changes.keySet().stream().anyMatch(setting -> setting.startsWith("listeners."))
         ? "a running mosquitto or another Relais"
         : "another Relais, perhaps a service";
+  }
+
+  /// Without `-p`, these commands would reach the program that has the old port.
+  private String clientNote() {
+    List<ListenerConfiguration> listeners = configuration.listeners();
+    return IntStream.range(0, listeners.size())
+        .filter(index -> listeners.get(index).transport() == Transport.TCP)
+        .mapToObj(index -> freePorts.get(listenerSetting(index)))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(port -> " `relais sub` and `relais pub` then need `-p " + port + "`.")
+        .orElse("");
   }
 
   private String builderCalls() {
