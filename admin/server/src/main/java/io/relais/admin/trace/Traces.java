@@ -296,18 +296,26 @@ public final class Traces implements AutoCloseable {
     }
   }
 
-  private OutputStream open(String name) throws IOException {
+  private OutputStream open(String name) {
     Path there = folder;
     if (there == null) {
       var memory = new ByteArrayOutputStream();
       onHeap.put(name, memory);
       return memory;
     }
-    PrivateFiles.createFolder(there);
-    FileChannel file =
-        PrivateFiles.open(
-            there.resolve(name + SUFFIX), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    return new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
+    Path path = there.resolve(name + SUFFIX);
+    try {
+      PrivateFiles.createFolder(there);
+      FileChannel file =
+          PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      return new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
+    } catch (IOException e) {
+      throw Files.exists(path) // as on Windows and macOS, where file names ignore case
+          ? ApiException.conflict(
+              "The file of the trace '%s' already exists, probably for a trace whose name differs only in case; choose another name"
+                  .formatted(name))
+          : ApiException.unavailable("Cannot create the file of the trace '" + name + "': " + e);
+    }
   }
 
   private void finish(Recording recording, String endedBy) {

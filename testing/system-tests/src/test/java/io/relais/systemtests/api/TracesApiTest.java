@@ -8,6 +8,7 @@ import io.relais.api.Json;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -218,6 +219,20 @@ class TracesApiTest {
       assertThat(api.post(TRACES, json("{'name': 't1', 'clientId': 'c'}")).is(409).body())
           .contains("already");
       api.post(TRACES, json("{'name': 't5', 'clientId': 'c'}")).is(201);
+    }
+  }
+
+  /// A folder stands in for the file `One.jsonl` on a file system that ignores case. The node would
+  /// delete any unknown file.
+  @Test
+  void a_name_whose_file_belongs_to_another_trace_is_a_conflict() throws IOException {
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais)) {
+      Files.createDirectories(file("one").resolve("content"));
+
+      assertThat(api.post(TRACES, json("{'name': 'one', 'clientId': 'c'}")).is(409).body())
+          .contains("differs only in case");
+      assertThat(file("one")).exists();
     }
   }
 
