@@ -2,15 +2,15 @@ package io.relais.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.relais.protocol.PacketType;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The devices of [Training]. They write bytes, because the library of `relais pub` would make the
-/// cache much larger.
+/// The devices of [Training]. Their packets are constants, so that the cache does not record the
+/// encoder's paths for packets that only clients send.
 ///
 /// There are enough of them for the JVM's quick compiler to take up the path of a CONNECT, and too
 /// few for the optimizing one. The cache records that. A node then compiles this path early and
@@ -27,23 +27,24 @@ final class TrainingFleet {
 
   /// A packet in hexadecimal, where NAME stands for the device's name of four characters.
   ///
-  /// @param answer the first byte of the answer
-  private record Step(String v3, String v5, int answer) {}
+  /// @param response null: the node closes the connection
+  private record Step(String v3, String v5, @Nullable PacketType response) {}
 
   private static final List<Step> STEPS =
       List.of(
           new Step( // CONNECT with a persistent session, a will and a password
               "101c 00044d515454 04 cc 0000 0004NAME 000177 000178 000175 000170",
               "1023 00044d515454 05 cc 0000 051100000e10 0004NAME 00 000177 000178 000175 000170",
-              0x20),
-          new Step("8209 0001 0004NAME 01", "820a 0001 00 0004NAME 01", 0x90), // SUBSCRIBE
-          new Step("e000", "e000", -1)); // DISCONNECT
+              PacketType.CONNACK),
+          new Step(
+              "8209 0001 0004NAME 01", "820a 0001 00 0004NAME 01", PacketType.SUBACK), // SUBSCRIBE
+          new Step("e000", "e000", null)); // DISCONNECT
 
   private static final Step PUBLISH =
-      new Step("3206 000174 0002 78", "3207 000174 0002 00 78", 0x40);
+      new Step("3206 000174 0002 78", "3207 000174 0002 00 78", PacketType.PUBACK);
 
   private static final Step TO_FIRST_DEVICE =
-      new Step("3209 000430303030 0002 78", "320a 000430303030 0002 00 78", 0x40);
+      new Step("3209 000430303030 0002 78", "320a 000430303030 0002 00 78", PacketType.PUBACK);
 
   private TrainingFleet() {}
 
@@ -57,42 +58,40 @@ final class TrainingFleet {
   /// Messages of QoS 1 to a persistent session on another node, one at a time. [#visit] makes the
   /// session.
   static void exchange(int fromPort, int toPort) throws IOException {
-    try (var publisher = new Socket(InetAddress.getLoopbackAddress(), fromPort);
-        var subscriber = new Socket(InetAddress.getLoopbackAddress(), toPort)) {
-      subscriber.setTcpNoDelay(true);
+    try (var publisher = new TrainingClient(fromPort);
+        var subscriber = new TrainingClient(toPort)) {
       take(STEPS.getFirst(), publisher, 1);
       take(STEPS.getFirst(), subscriber, 0);
       for (int i = 0; i < MESSAGES; i++) {
         take(TO_FIRST_DEVICE, publisher, 1);
-        byte[] message = subscriber.getInputStream().readNBytes(packet(TO_FIRST_DEVICE, 0).length);
-        subscriber.getOutputStream().write(new byte[] {0x40, 2, message[8], message[9]}); // PUBACK
+        subscriber.receive(1);
       }
       take(STEPS.getLast(), subscriber, 0);
     }
   }
 
-  private static void take(Step step, Socket socket, int device) throws IOException {
-    socket.getOutputStream().write(packet(step, device));
-    readAnswer(step, socket);
+  private static void take(Step step, TrainingClient client, int device) throws IOException {
+    client.send(packet(step, device));
+    readResponse(step, client);
   }
 
   private static void visit(int port, int first, List<Step> steps) throws IOException {
-    List<Socket> sockets = new ArrayList<>();
+    List<TrainingClient> clients = new ArrayList<>();
     try {
-      while (sockets.size() < AT_ONCE) {
-        sockets.add(new Socket(InetAddress.getLoopbackAddress(), port));
+      while (clients.size() < AT_ONCE) {
+        clients.add(new TrainingClient(port));
       }
       for (Step step : steps) {
         for (int i = 0; i < AT_ONCE; i++) {
-          sockets.get(i).getOutputStream().write(packet(step, first + i));
+          clients.get(i).send(packet(step, first + i));
         }
-        for (Socket socket : sockets) {
-          readAnswer(step, socket);
+        for (TrainingClient client : clients) {
+          readResponse(step, client);
         }
       }
     } finally {
-      for (Socket socket : sockets) {
-        socket.close();
+      for (TrainingClient client : clients) {
+        client.close();
       }
     }
   }
@@ -104,13 +103,11 @@ final class TrainingFleet {
     return hex.parseHex(text.replace("NAME", name).replace(" ", ""));
   }
 
-  /// All answers have less than 128 bytes, so their length is one byte.
-  private static void readAnswer(Step step, Socket socket) throws IOException {
-    var in = socket.getInputStream();
-    int header = in.read();
-    if (header != step.answer) {
-      throw new IOException("the node answered " + header + " to " + step);
+  private static void readResponse(Step step, TrainingClient client) throws IOException {
+    if (step.response == null) {
+      client.expectClosed();
+    } else {
+      client.expect(step.response);
     }
-    in.skipNBytes(in.read());
   }
 }

@@ -7,8 +7,6 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,12 +34,17 @@ final class TrainingTraffic implements AutoCloseable {
 
   private final List<Client> publishers = new ArrayList<>();
   private final List<Client> subscribers = new ArrayList<>();
-  private final Future<Boolean> timeout =
-      new CompletableFuture<Boolean>()
-          .completeOnTimeout(true, TIME_MAX.toSeconds(), TimeUnit.SECONDS);
+  private final Future<Boolean> timeout;
 
   /// @param persistent whether the subscribers have persistent sessions
   TrainingTraffic(int port, boolean persistent) throws IOException {
+    this(port, persistent, TIME_MAX);
+  }
+
+  TrainingTraffic(int port, boolean persistent, Duration timeMax) throws IOException {
+    timeout =
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, timeMax.toMillis(), TimeUnit.MILLISECONDS);
     for (int pair = 0; pair < PAIRS; pair++) {
       var publisher = new Client(port, pair % 2 == 0);
       publishers.add(publisher);
@@ -61,7 +64,7 @@ final class TrainingTraffic implements AutoCloseable {
       publisher.publish(
           publisher.encodePublish(BROADCAST_TOPIC, qos(i), SMALL_PAYLOAD_BYTES), qos(i));
       for (Client subscriber : subscribers) {
-        subscriber.receive(qos(i));
+        subscriber.connection.receive(qos(i));
       }
     }
   }
@@ -78,15 +81,15 @@ final class TrainingTraffic implements AutoCloseable {
     for (int i = 0; i < messages && hasTime(); i++) {
       int pair = i % PAIRS;
       publishers.get(pair).publish(packets[pair][qos(i)], qos(i));
-      subscribers.get(pair).receive(qos(i));
+      subscribers.get(pair).connection.receive(qos(i));
     }
   }
 
   @Override
   public void close() throws IOException {
     for (int pair = 0; pair < PAIRS; pair++) {
-      publishers.get(pair).socket.close();
-      subscribers.get(pair).socket.close();
+      publishers.get(pair).connection.close();
+      subscribers.get(pair).connection.close();
     }
   }
 
@@ -102,16 +105,15 @@ final class TrainingTraffic implements AutoCloseable {
     return "sensors/" + pair + "/state";
   }
 
+  /// Encodes the packets of a connection for its protocol version.
   private static final class Client {
     private static final long SESSION_SECONDS = 3_600;
 
-    private final Socket socket;
-    private final byte[] input = new byte[2 * LARGE_PAYLOAD_BYTES];
+    private final TrainingClient connection;
     private final ProtocolVersion version;
 
     Client(int port, boolean isV5) throws IOException {
-      socket = new Socket(InetAddress.getLoopbackAddress(), port);
-      socket.setTcpNoDelay(true);
+      connection = new TrainingClient(port);
       version = isV5 ? ProtocolVersion.MQTT_5 : ProtocolVersion.MQTT_3_1_1;
     }
 
@@ -122,16 +124,17 @@ final class TrainingTraffic implements AutoCloseable {
               ? Properties.builder().add(Property.SESSION_EXPIRY_INTERVAL, SESSION_SECONDS).build()
               : Properties.NONE;
       byte[] password = {'p'};
-      send(
-          new Packet.Connect(
-              version, false, !persistent, 0, properties, clientId, null, "u", password));
-      var _ = read(PacketType.CONNACK);
+      connection.send(
+          encode(
+              new Packet.Connect(
+                  version, false, !persistent, 0, properties, clientId, null, "u", password)));
+      connection.expect(PacketType.CONNACK);
     }
 
     void subscribe(String filter) throws IOException {
       var subscription = new Packet.Subscription(filter, 1, false, false, 0);
-      send(new Packet.Subscribe(1, Properties.NONE, List.of(subscription)));
-      var _ = read(PacketType.SUBACK);
+      connection.send(encode(new Packet.Subscribe(1, Properties.NONE, List.of(subscription))));
+      connection.expect(PacketType.SUBACK);
     }
 
     byte[] encodePublish(String topic, int qos, int payloadBytes) {
@@ -142,48 +145,16 @@ final class TrainingTraffic implements AutoCloseable {
     }
 
     void publish(byte[] packet, int qos) throws IOException {
-      socket.getOutputStream().write(packet);
+      connection.send(packet);
       if (qos > 0) {
-        var _ = read(PacketType.PUBACK);
+        connection.expect(PacketType.PUBACK);
       }
-    }
-
-    void receive(int qos) throws IOException {
-      int body = read(PacketType.PUBLISH);
-      if (qos > 0) {
-        int id = body + 2 + input[body + 1]; // the packet ID follows the topic
-        byte[] puback = {(byte) PacketType.PUBACK.headerByte(), 2, input[id], input[id + 1]};
-        socket.getOutputStream().write(puback);
-      }
-    }
-
-    private void send(Packet packet) throws IOException {
-      socket.getOutputStream().write(encode(packet));
     }
 
     private byte[] encode(Packet packet) {
       byte[] bytes = new byte[PacketEncoder.size(packet, version)];
       PacketEncoder.write(packet, version, bytes, 0);
       return bytes;
-    }
-
-    /// Reads the only packet that is in flight. Its Remaining Length has one or two bytes.
-    ///
-    /// @return the position of its variable header in [#input]
-    private int read(PacketType expected) throws IOException {
-      int length = 0;
-      while (length < 3 || length < packetBytes()) {
-        int more = socket.getInputStream().read(input, length, input.length - length);
-        if (more <= 0 || (input[0] >> 4 & 15) != expected.number()) {
-          throw new IOException("the node did not send the expected " + expected);
-        }
-        length += more;
-      }
-      return input[1] < 0 ? 3 : 2;
-    }
-
-    private int packetBytes() {
-      return input[1] < 0 ? 3 + (input[1] & 0x7F) + (input[2] << 7) : 2 + input[1];
     }
   }
 }
