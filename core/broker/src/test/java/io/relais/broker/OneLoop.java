@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.access.Client;
+import io.relais.broker.access.NoEffects;
 import io.relais.broker.access.Policy;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.connection.LoopParts;
@@ -40,8 +41,10 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.QueueEntry;
+import io.relais.storage.State;
 import io.relais.storage.StoredSubscription;
 import io.relais.storage.table.HeapTables;
 import java.net.InetAddress;
@@ -130,6 +133,7 @@ public final class OneLoop implements AutoCloseable {
           failure -> {
             throw new IllegalStateException(failure);
           });
+  private final State state = State.open(new HeapTables(), new NoEffects(), progress -> {});
   private final SubscriptionTree tree = new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN);
   private final BrokerSettings settings;
   private final Loop loop;
@@ -143,15 +147,20 @@ public final class OneLoop implements AutoCloseable {
   }
 
   public OneLoop(Options options) {
-    this(null, 1 << 30, options);
+    this(null, 1 << 30, options, false);
   }
 
   public OneLoop(@Nullable EventLoop owner, long memoryBytes) {
-    this(owner, memoryBytes, Options.DEFAULT);
+    this(owner, memoryBytes, Options.DEFAULT, false);
+  }
+
+  /// A node whose dispatchers let the store move every entry, as in a cluster.
+  public static OneLoop withClusteredDispatchers() {
+    return new OneLoop(null, 1 << 30, Options.DEFAULT, true);
   }
 
   /// @param owner the thread that owns the parts; null: that of the test
-  OneLoop(@Nullable EventLoop owner, long memoryBytes, Options options) {
+  OneLoop(@Nullable EventLoop owner, long memoryBytes, Options options, boolean clustered) {
     settings = options.settings();
     tasks.freezeTime();
     var node =
@@ -165,7 +174,7 @@ public final class OneLoop implements AutoCloseable {
             memoryBytes,
             false);
     var sessionRegistry = new SessionRegistry(store);
-    var router = new Router(tree, store.durable(), 1, List.of());
+    var router = new Router(tree, state.durable(), 1, List.of());
     loop =
         new Loop(
             0,
@@ -178,7 +187,7 @@ public final class OneLoop implements AutoCloseable {
             () -> Tenancy.NONE);
     parts = LoopParts.of(loop, node, router, sessionRegistry, new AtomicInteger());
     List<Distributor> distributors = List.of(parts.distributor());
-    dispatchers = new Dispatchers(List.of(loop), tree, false);
+    dispatchers = new Dispatchers(List.of(loop), tree, clustered);
     remote =
         new RemoteNodes(
             store,
@@ -261,10 +270,25 @@ public final class OneLoop implements AutoCloseable {
 
     /// Ends the session of the member of a shared group.
     public void leave(Subscription member) {
+      endSession();
+      leaveGroup(member);
+      release();
+    }
+
+    /// The first step of [#leave]. A dispatcher on another loop can run between the steps.
+    public void endSession() {
       session.end();
       var _ = outbound.end();
+    }
+
+    public void leaveGroup(Subscription member) {
       tree.leave(member);
       dispatchers.onMembers(member.stored.filter());
+    }
+
+    /// The store has released the session.
+    public void release() {
+      outbound.groupMember().onReleased();
     }
 
     /// Ends the turn, and returns what the client has got since the last call.
@@ -310,6 +334,11 @@ public final class OneLoop implements AutoCloseable {
 
   public static QueueEntry entry(long sequence, Message message) {
     return new QueueEntry(sequence, message, message.qos(), false, QueueEntry.NO_IDS, false);
+  }
+
+  /// Lets routing know that a named queue exists.
+  public void storeQueue(String filter) throws MalformedPacket {
+    state.apply(new Command.OpenQueue(SubscriptionFilter.parse(filter), 1), nowMillis);
   }
 
   public void runTasks() {

@@ -29,16 +29,27 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
   /// The member cannot get the entry, although its session continues. A named queue takes it back,
   /// and a shared group deletes it. Called on the loop of the member.
   void onNotSent() {
-    if (!isNamed()) {
-      ticket().acknowledge();
-    } else if (moved == NOT_MOVED) {
-      ticket().giveBack();
+    if (isNamed()) {
+      GroupMember.of(member).returnLater(this);
     } else {
-      // In this order, so that a crash in between does not lose the message.
-      var back = new Command.PutBack(member.stored.filter(), List.of(entry.message()));
-      member.session().loop().lane().submit(back, unused -> {});
       ticket().acknowledge();
     }
+  }
+
+  /// Returns entries of one named queue in one step, so that they keep their order. Called on the
+  /// loop of their member, whose session continues.
+  static void returnTogether(List<AssignedEntry> entries) {
+    AssignedEntry first = entries.getFirst();
+    if (first.moved == NOT_MOVED) {
+      first.dispatcher.onReturned(
+          entries.stream().mapToLong(one -> one.entry.sequence()).toArray());
+      return;
+    }
+    // In this order, so that a crash in between does not lose the messages.
+    List<Message> messages = entries.stream().map(one -> one.entry.message()).toList();
+    var back = new Command.PutBack(first.member.stored.filter(), messages);
+    first.member.session().loop().lane().submit(back, unused -> {});
+    entries.forEach(one -> one.ticket().acknowledge());
   }
 
   Ticket ticket() {

@@ -46,19 +46,35 @@ import org.jspecify.annotations.Nullable;
 /// gets an entry. So a command moves QoS 1 entries for transient members too. The nodes take turns
 /// with new entries. If an entry is still queued after a delay, every node tries to claim it.
 ///
+/// The entries of a member that leaves return one by one, from its loop and from the store. The
+/// dispatcher hands out nothing until all are back, so they keep their order and stay ahead of
+/// later entries.
+///
 /// The dispatcher caches some entries in memory. All entries below `next` are cached, assigned to a
 /// member, or finished. While `behind` is set, the store has more entries from `next` on. So the
 /// dispatcher can evict the last entries at any time, and read them again later.
 ///
 /// Owner: its loop. Any thread may call the methods under *any thread*. Limits: a member's
 /// [GroupMember#credit()]; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if no
-/// member is connected.
+/// member is connected. Waits at most [#RETURN_MILLIS_MAX] for a member that leaves.
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
   private static final int HELD_MAX = 1_024;
   private static final long HELD_BYTES_MAX = 1 << 20;
   private static final int PAGE_ENTRIES = 256;
   private static final long PAGE_BYTES = HELD_BYTES_MAX / 4;
+  private static final long RETURN_MILLIS_MAX = 3_000;
+
+  /// @param isReleased whether only the entries that are in transit can still return
+  private record Departure(Subscription member, long deadlineMillis, boolean isReleased) {
+    Departure released() {
+      return new Departure(member, deadlineMillis, true);
+    }
+
+    boolean isOver(long nowMillis) {
+      return (isReleased && member.inTransit == 0) || nowMillis >= deadlineMillis;
+    }
+  }
 
   private final SubscriptionTree tree;
   private final RemoteNodes remote;
@@ -90,6 +106,12 @@ final class Dispatcher {
   private @Nullable SharedGroup left;
   private boolean ending;
   private boolean ended;
+
+  /// The members that have got entries, each with the subscription that got the latest.
+  private final Map<GroupMember, Subscription> served = new HashMap<>();
+
+  /// The served members whose sessions have ended, until their entries are back.
+  private final Map<GroupMember, Departure> leaving = new HashMap<>();
 
   // Collected during one run.
   private final List<AssignedEntry> assigning = new ArrayList<>();
@@ -181,15 +203,27 @@ final class Dispatcher {
     tell(() -> isDone(sequence));
   }
 
-  /// The entry is still in the queue, and will be read again.
-  void onReturned(long sequence) {
+  /// The entries are still in the queue, and will be read again.
+  void onReturned(long... sequences) {
     tell(
         () -> {
-          out.remove(sequence);
-          if (sequence < next) {
-            letGoFrom(sequence);
+          for (long sequence : sequences) {
+            out.remove(sequence);
+            if (sequence < next) {
+              letGoFrom(sequence);
+            }
           }
         });
+  }
+
+  /// The member has no credit left, and is about to return its entries. Call [#onReleased] next.
+  void onLeaving(GroupMember member) {
+    tell(() -> awaitEntriesOf(member));
+  }
+
+  /// The member and the store have returned all entries that had reached the member.
+  void onReleased(GroupMember member) {
+    tell(() -> leaving.computeIfPresent(member, (unused, departure) -> departure.released()));
   }
 
   // ---- its loop
@@ -207,6 +241,14 @@ final class Dispatcher {
     loop.updateTime();
     handOut();
     submit();
+  }
+
+  private void awaitEntriesOf(GroupMember member) {
+    Subscription subscription = served.remove(member);
+    if (subscription != null) {
+      loop.updateTime();
+      leaving.put(member, new Departure(subscription, loop.nowMillis() + RETURN_MILLIS_MAX, false));
+    }
   }
 
   private void endLeft() {
@@ -304,12 +346,19 @@ final class Dispatcher {
   }
 
   private void handOut() {
+    if (!leaving.isEmpty()) {
+      leaving.values().removeIf(departure -> departure.isOver(loop.nowMillis()));
+    }
     SharedGroup group = tree.group(filter);
     if (leftBelow != 0 && (group == null || group != left) && remote.isWithoutMembers(filter)) {
       endLeft();
     }
     if (group == null || ending) { // the next member to connect wakes this dispatcher
       letGo();
+      return;
+    }
+    if (!leaving.isEmpty()) {
+      scheduleRecheck();
       return;
     }
     starved = true; // set first, so that a member that gains room during the scan wakes us again
@@ -360,7 +409,7 @@ final class Dispatcher {
   /// Schedules a recheck while entries are waiting, so delivery does not depend on a single
   /// wake-up.
   private void scheduleRecheck() {
-    if (held.isEmpty() && othersFrom == NONE || isRecheckScheduled) {
+    if (held.isEmpty() && othersFrom == NONE && leaving.isEmpty() || isRecheckScheduled) {
       return;
     }
     isRecheckScheduled = true;
@@ -393,6 +442,7 @@ final class Dispatcher {
     var given = new AssignedEntry(this, entry, member, AssignedEntry.NOT_MOVED);
     int qos = Math.min(entry.qos(), member.qos); // [MQTT-4.8.2-3]
     member.inTransit++;
+    served.put(GroupMember.of(member), member);
     out.add(entry.sequence());
     boolean canReturn = qos == 1 || named;
     if (qos > 0 && member.session().isPersistent() || canReturn && clustered) {

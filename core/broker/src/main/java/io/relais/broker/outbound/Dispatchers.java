@@ -89,6 +89,22 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
+  /// See [Dispatcher#onLeaving]. Any loop.
+  void onLeaving(SubscriptionFilter filter, GroupMember member) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null) {
+      dispatcher.onLeaving(member);
+    }
+  }
+
+  /// See [Dispatcher#onReleased]. Any loop.
+  void onReleased(SubscriptionFilter filter, GroupMember member) {
+    Dispatcher dispatcher = byFilter.get(filter);
+    if (dispatcher != null) {
+      dispatcher.onReleased(member);
+    }
+  }
+
   /// A member's load has changed. Any loop.
   void onLoad(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);

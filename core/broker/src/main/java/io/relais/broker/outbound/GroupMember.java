@@ -1,5 +1,7 @@
 package io.relais.broker.outbound;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.broker.client.ConnectionControl;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
@@ -37,7 +39,13 @@ public final class GroupMember {
   private volatile int load;
   private volatile int credit;
   private volatile boolean isBusy;
-  private List<SubscriptionFilter> groups = List.of();
+  private List<SubscriptionFilter> groups = List.of(); // including those that it has left
+  private boolean hasEnded;
+
+  // What this member cannot take, collected until a task returns it. The store puts each batch at
+  // the front of the queue, so messages that returned one by one would be reversed.
+  private @Nullable Map<SubscriptionFilter, List<Message>> passing;
+  private @Nullable Map<Dispatcher, List<AssignedEntry>> returning;
 
   /// The tickets of the entries in flight, by sequence.
   private @Nullable Map<Long, AssignedEntry.Ticket> tickets;
@@ -79,15 +87,26 @@ public final class GroupMember {
     assert loop.inEventLoop();
     boolean persistent = outbound.session().isPersistent();
     if (!outbound.session().isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
-      List<Message> copy = List.of(delivery.message());
-      SubscriptionFilter filter = member.stored.filter();
-      // Later, because the current message is still in use.
-      loop.eventLoop().execute(() -> distributor.passOn(copy, filter));
+      passOnLater(delivery.message(), member.stored.filter()); // the delivery is still in use
       return DeliveryOutcome.QUEUED;
     }
     int qos = Math.min(delivery.qos(), member.qos);
     boolean retain = member.retainAsPublished && delivery.retain();
     return outbound.sendOrWait(delivery, persistent ? 0 : qos, retain, member.ids, member, null);
+  }
+
+  private void passOnLater(Message message, SubscriptionFilter filter) {
+    if (passing == null) {
+      passing = new LinkedHashMap<>();
+      loop.eventLoop().execute(this::passOn);
+    }
+    passing.computeIfAbsent(filter, absent -> new ArrayList<>()).add(message);
+  }
+
+  private void passOn() {
+    Map<SubscriptionFilter, List<Message>> collected = requireNonNull(passing);
+    passing = null;
+    collected.forEach((filter, messages) -> distributor.passOn(messages, filter));
   }
 
   void offer(Message message, Subscription member) {
@@ -124,6 +143,22 @@ public final class GroupMember {
     return outbound.holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
   }
 
+  /// Returns an entry that was not sent to its named queue.
+  void returnLater(AssignedEntry entry) {
+    if (returning == null) {
+      returning = new LinkedHashMap<>();
+      loop.eventLoop().execute(this::returnCollected);
+    }
+    returning.computeIfAbsent(entry.dispatcher(), absent -> new ArrayList<>()).add(entry);
+  }
+
+  private void returnCollected() {
+    if (returning != null) {
+      returning.values().forEach(AssignedEntry::returnTogether);
+      returning = null;
+    }
+  }
+
   void onSent(long sequence, AssignedEntry entry) {
     if (tickets == null) {
       tickets = new LinkedHashMap<>();
@@ -141,8 +176,16 @@ public final class GroupMember {
     }
   }
 
-  /// Returns the unacknowledged entries, oldest first, so that other members get them in order.
+  /// Takes no more entries, and returns the unacknowledged ones. The dispatchers then wait for
+  /// [#onReleased].
   void end() {
+    hasEnded = true;
+    credit = 0; // first, because a dispatcher on another loop still finds this member in its group
+    groups.forEach(filter -> dispatchers.onLeaving(filter, this));
+    if (returning != null) {
+      returning.values().forEach(entries -> entries.forEach(one -> one.ticket().giveBack()));
+      returning = null;
+    }
     if (tickets != null) {
       for (AssignedEntry.Ticket ticket : tickets.values()) {
         budgets.chargeWindow(-ticket.heldBytes());
@@ -150,6 +193,11 @@ public final class GroupMember {
       }
       tickets = null;
     }
+  }
+
+  /// The session has ended, and the store has returned its entries to their shared queues.
+  public void onReleased() {
+    groups.forEach(filter -> dispatchers.onReleased(filter, this));
   }
 
   /// Gives a message of a shared group to another member, if the group no longer has a queue that
@@ -207,7 +255,7 @@ public final class GroupMember {
   }
 
   void noteLoad() {
-    if (groups.isEmpty()) {
+    if (groups.isEmpty() || hasEnded) {
       return;
     }
     int inFlight = outbound.flow().inFlightMessages();

@@ -128,15 +128,16 @@ public final class Outbound implements Subscriber {
     }
   }
 
-  /// Releases all messages that are waiting.
+  /// Releases all messages that are waiting. Call [GroupMember#onReleased] when the store has
+  /// released the session.
   ///
   /// @return for each shared group, the messages that other members should get, in order
   public Map<SubscriptionFilter, List<Message>> end() {
+    groupMember.end();
     queue.end();
     retained.end();
     rights.end();
     window.end();
-    groupMember.end();
     return backlog.end();
   }
 

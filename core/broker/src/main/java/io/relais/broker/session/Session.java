@@ -362,7 +362,12 @@ public final class Session {
     // Only now, so that the group cannot choose this session again.
     unsent.forEach((filter, messages) -> distributor.passOn(messages, filter));
     Command.Parting how = withoutWill ? Command.Parting.GOODBYE : parting;
-    inbound.end(() -> release(claimed, how, newExpirySeconds, ended));
+    Runnable released =
+        () -> {
+          outbound.groupMember().onReleased();
+          ended.run();
+        };
+    inbound.end(() -> release(claimed, how, newExpirySeconds, released));
   }
 
   private void release(

@@ -8,7 +8,7 @@ import io.relais.storage.QueueEntry;
 import java.util.List;
 
 /// For states in which nothing but users is of interest.
-final class NoEffects implements Effects {
+public final class NoEffects implements Effects {
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {}
 

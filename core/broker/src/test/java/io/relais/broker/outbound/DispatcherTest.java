@@ -1,9 +1,11 @@
 package io.relais.broker.outbound;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.OneLoop;
 import io.relais.broker.count.Counter;
+import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Properties;
@@ -160,6 +162,149 @@ class DispatcherTest {
     settle();
 
     assertThat(staying.payloads()).containsExactly("b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {GROUP, NAMED})
+  void entries_return_in_order_if_the_dispatcher_runs_while_their_member_leaves(String filter)
+      throws MalformedPacket {
+    var leaving = node.connect("leaving");
+    Subscription subscription = leaving.subscribe(filter, 1);
+    enqueue(1, "a", "b", "c", "d");
+    begin(filter);
+    var staying = node.connect("staying");
+    staying.subscribe(filter, 1);
+
+    leaving.endSession();
+    settle();
+    leaving.leaveGroup(subscription);
+    leaving.release();
+    settle();
+
+    assertThat(staying.payloads()).containsExactly("a", "b", "c", "d");
+  }
+
+  @Test
+  void later_entries_wait_until_the_store_has_returned_those_of_a_persistent_member()
+      throws MalformedPacket {
+    var leaving = node.connect("leaving", ProtocolVersion.MQTT_5, true, Properties.NONE);
+    Subscription subscription = leaving.subscribe(NAMED, 1);
+    queue.add(OneLoop.entry(10, OneLoop.message("a", 1, 0)));
+    begin(NAMED);
+    node.lane.answer(new Outcome.SharedAssigned(List.of(0L)));
+    var staying = node.connect("staying");
+    staying.subscribe(NAMED, 1);
+
+    leaving.endSession();
+    leaving.leaveGroup(subscription);
+    offer(11, "b");
+    offer(9, "a");
+    leaving.release();
+
+    assertThat(staying.payloads()).containsExactly("a", "b");
+  }
+
+  @Test
+  void later_entries_wait_for_an_assignment_that_reaches_the_store_after_its_member_has_left()
+      throws MalformedPacket {
+    var leaving = node.connect("leaving", ProtocolVersion.MQTT_5, true, Properties.NONE);
+    Subscription subscription = leaving.subscribe(NAMED, 1);
+    enqueue(1, "a");
+    begin(NAMED);
+    var staying = node.connect("staying");
+    staying.subscribe(NAMED, 1);
+
+    leaving.leave(subscription);
+    offer(1, "b");
+    node.lane.answer(new Outcome.SharedAssigned(List.of(Outcome.NO_MEMBER)));
+
+    assertThat(staying.payloads()).containsExactly("a", "b");
+  }
+
+  @Test
+  void the_wait_for_a_member_that_leaves_is_limited() throws MalformedPacket {
+    var leaving = node.connect("leaving");
+    Subscription subscription = leaving.subscribe(NAMED, 1);
+    enqueue(1, "a");
+    begin(NAMED);
+    var staying = node.connect("staying");
+    staying.subscribe(NAMED, 1);
+    leaving.endSession();
+    leaving.leaveGroup(subscription);
+    settle();
+    assertThat(staying.payloads()).isEmpty();
+
+    node.pass(3_000);
+    node.runTasks();
+    settle();
+
+    assertThat(staying.payloads()).containsExactly("a");
+  }
+
+  @Test
+  void a_member_that_never_got_an_entry_delays_nothing_by_leaving() throws MalformedPacket {
+    var leaving = node.connect("leaving");
+    leaving.subscribe(NAMED, 1);
+    var staying = node.connect("staying");
+    staying.subscribe(NAMED, 1);
+    begin(NAMED);
+
+    leaving.endSession();
+    offer(0, "a");
+
+    assertThat(staying.payloads()).containsExactly("a");
+  }
+
+  @Test
+  void removed_entries_that_arrive_after_their_member_has_left_are_put_back_in_order()
+      throws MalformedPacket {
+    node.storeQueue(NAMED);
+    var leaving = node.connect("leaving");
+    Subscription subscription = leaving.subscribe(NAMED, 2);
+    leaving.leave(subscription);
+
+    leaving.outbound.groupMember().offer(OneLoop.message("a", 2, 0), subscription);
+    leaving.outbound.groupMember().offer(OneLoop.message("b", 2, 0), subscription);
+    node.runTasks();
+
+    assertThat(putBack()).containsExactly("a", "b");
+  }
+
+  @Test
+  void moved_entries_that_a_member_cannot_get_are_put_back_in_order() throws MalformedPacket {
+    node.close();
+    node = OneLoop.withClusteredDispatchers();
+    var member = node.connect("member");
+    member.subscribe(NAMED, 1);
+    queue.add(OneLoop.entry(0, OneLoop.message("a", 1, node.nowMillis + 1)));
+    queue.add(OneLoop.entry(1, OneLoop.message("b", 1, node.nowMillis + 1)));
+    begin(NAMED);
+
+    node.nowMillis += 10; // expiry takes the same path as a lost permission
+    node.lane.answer(new Outcome.SharedAssigned(List.of(0L, 1L)));
+    node.runTasks();
+
+    assertThat(putBack()).containsExactly("a", "b");
+  }
+
+  /// The store has added an entry to the named queue.
+  private void offer(long sequence, String payload) throws MalformedPacket {
+    node.dispatchers.offered(
+        SubscriptionFilter.parse(NAMED), OneLoop.entry(sequence, OneLoop.message(payload, 1, 0)));
+    node.dispatchers.flush(new LoopBackpressure());
+    node.runTasks();
+  }
+
+  /// The front of the queue after the store has applied the pending commands.
+  private List<String> putBack() {
+    List<String> front = new ArrayList<>();
+    for (Command command : node.lane.commands()) {
+      if (command instanceof Command.PutBack back) {
+        front.addAll(
+            0, back.messages().stream().map(one -> new String(one.payload(), UTF_8)).toList());
+      }
+    }
+    return front;
   }
 
   @Test
