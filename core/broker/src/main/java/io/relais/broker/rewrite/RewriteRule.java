@@ -1,6 +1,5 @@
 package io.relais.broker.rewrite;
 
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.relais.protocol.Topics;
 import java.util.ArrayList;
@@ -58,7 +57,7 @@ public record RewriteRule(Action action, String source, String regex, String des
       return "has %d characters, but must have 1 to %d".formatted(regex.length(), REGEX_LENGTH_MAX);
     }
     try {
-      Pattern.compile(regex);
+      Regexes.compile(regex);
       return null;
     } catch (PatternSyntaxException e) {
       return "is not a valid regular expression: "
@@ -76,7 +75,7 @@ public record RewriteRule(Action action, String source, String regex, String des
     if (destination.startsWith("$") && !destination.matches("(?s)\\$[0-9].*")) {
       return "begins with $, which is reserved";
     }
-    int groups = problemWithRegex(regex) == null ? Pattern.compile(regex).groupCount() : 9;
+    int groups = problemWithRegex(regex) == null ? Regexes.compile(regex).groupCount() : 9;
     var example = new StringBuilder();
     for (Part part : parts(destination)) {
       if (part instanceof Part.Group(int number) && number > groups) {

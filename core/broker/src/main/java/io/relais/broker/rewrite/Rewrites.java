@@ -49,7 +49,7 @@ public final class Rewrites {
             // rule.
             .map(
                 rule ->
-                    new Compiled(rule, Pattern.compile(rule.regex(), Pattern.DOTALL), rule.parts()))
+                    new Compiled(rule, Regexes.compile(rule.regex(), Pattern.DOTALL), rule.parts()))
             .toList();
   }
 

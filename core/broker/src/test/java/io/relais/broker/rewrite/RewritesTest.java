@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -123,11 +124,13 @@ class RewritesTest {
         "a/#/b | a | x | ",
         "a | ( | x | not a valid regular expression",
         "a | (?=a) | x | not a valid regular expression",
+        "a | (?i)([a-zÀ-ỹ]+) | $1 | or a range without them at 'À-ỹ'",
         "a | (.*) | b/$2 | has 1 groups",
         "a | a | $SYS/x | begins with $",
         "a | a | a/b+ | does not produce a valid topic",
         "a | a | a#/b | does not produce a valid topic",
       })
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void rules_that_cannot_be_are_refused_with_what_is_wrong(
       String source, String regex, String destination, @Nullable String why) {
     assertThatThrownBy(() -> rule(source, regex, destination))

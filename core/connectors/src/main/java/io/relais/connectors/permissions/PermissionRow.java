@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.relais.broker.access.AddressRange;
+import io.relais.broker.rewrite.Regexes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// A rule from a database, as EMQX and mosquitto-go-auth write it.
 ///
 /// A row with a [#problem] does not lock its user out of other topics. An allow row then allows
-/// nothing. Any other row denies whatever its valid columns match.
+/// nothing. Any other row denies whatever its valid columns match, and so does an allow row with an
+/// expression that would hang RE2/J.
 ///
 /// Owner: immutable.
 public final class PermissionRow {
@@ -68,7 +70,9 @@ public final class PermissionRow {
 
   /// @param columns values by the names in [#COLUMNS]; an empty value is like a missing one
   public PermissionRow(Map<String, String> columns, List<String> filters) {
-    allows = word(columns, "permission", "allow|deny", "allow or deny").equals("allow");
+    boolean hasRefusedRegex = noteRefusedRegex(columns);
+    String permission = word(columns, "permission", "allow|deny", "allow or deny");
+    allows = permission.equals("allow") && !hasRefusedRegex;
     readAction(columns);
     readClientConditions(columns);
     List<RowTopic> parsed = new ArrayList<>();
@@ -86,6 +90,20 @@ public final class PermissionRow {
   public static PermissionRow allowing(@Nullable String topic) {
     return new PermissionRow(
         Map.of("permission", "allow", "action", "all"), List.of(requireNonNullElse(topic, "")));
+  }
+
+  /// @return whether one of the row's expressions would hang
+  private boolean noteRefusedRegex(Map<String, String> columns) {
+    for (String name : COLUMNS) {
+      String regex = columns.getOrDefault(name, "");
+      if (name.endsWith("_re") && Regexes.wouldHang(regex)) {
+        problem =
+            "a rule has the %s '%.100s', so it denies: %s"
+                .formatted(name, regex, Regexes.UNFOLDABLE);
+        return true;
+      }
+    }
+    return false;
   }
 
   private void readAction(Map<String, String> columns) {
@@ -140,7 +158,7 @@ public final class PermissionRow {
       return;
     }
     try {
-      Pattern pattern = Pattern.compile(regex);
+      Pattern pattern = Regexes.compile(regex);
       bytes += REGEX_BYTES + 100L * regex.length();
       conditions.add(
           question -> {

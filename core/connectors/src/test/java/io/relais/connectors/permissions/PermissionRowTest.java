@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -66,6 +67,17 @@ class PermissionRowTest {
     assertThat(decide(denying, "ann", "a/b")).isEqualTo(Decision.DENY);
     assertThat(decide(denying, "ann", "other/b")).isEqualTo(Decision.IGNORE);
     assertThat(denying.problem()).startsWith("a rule has the " + wrong);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"allow, username_re", "allow, listener_re", "deny, clientid_re", "deny, zone_re"})
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void a_row_whose_expression_would_hang_denies_its_own_topics(String permission, String column) {
+    PermissionRow row = row(permission, column, "(?i)([a-zÀ-ỹ]+)", "a/b");
+
+    assertThat(decide(row, "ann", "a/b")).isEqualTo(Decision.DENY);
+    assertThat(decide(row, "ann", "other/b")).isEqualTo(Decision.IGNORE);
+    assertThat(row.problem()).contains(column, "U+1C80");
   }
 
   @ParameterizedTest

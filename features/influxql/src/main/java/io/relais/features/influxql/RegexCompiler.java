@@ -2,6 +2,7 @@ package io.relais.features.influxql;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.relais.broker.rewrite.Regexes;
 import java.util.regex.Matcher;
 
 /// Compiles the regular expressions of one request. RE2 matches in linear time, but its Java port
@@ -13,11 +14,6 @@ final class RegexCompiler {
   private static final int SIZE_MAX = 100_000;
   private static final int GROUPS_MAX = 100;
   private static final int UNICODE_CLASS_SIZE = 500;
-
-  /// RE2/J 1.8 never finishes folding the case of these letters.
-  private static final char FIRST_UNFOLDABLE = 0x1C80;
-
-  private static final char LAST_UNFOLDABLE = 0x1C88;
 
   private static final java.util.regex.Pattern TOKEN =
       java.util.regex.Pattern.compile(
@@ -55,7 +51,7 @@ final class RegexCompiler {
       throw new PatternSyntaxException(
           "its repetitions exceed the limit of " + SIZE_MAX + " characters per request");
     }
-    return Pattern.compile(source);
+    return Regexes.compile(source);
   }
 
   /// The number of characters in ranges like `[a-z]`, which are folded one by one.
@@ -72,9 +68,6 @@ final class RegexCompiler {
           hasClass && dash > 0 && chars[dash] == '-'
               ? Math.min(chars[dash - 1], chars[i])
               : chars[i];
-      if (first <= LAST_UNFOLDABLE && chars[i] >= FIRST_UNFOLDABLE) {
-        throw new PatternSyntaxException("(?i) is not supported for U+1C80 to U+1C88");
-      }
       size += chars[i] - first;
     }
     return size;

@@ -1,5 +1,6 @@
 package io.relais.systemtests.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
@@ -13,6 +14,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.relais.broker.MessageCopier;
+import io.relais.broker.rewrite.Regexes;
 import io.relais.node.FeatureFactory;
 import io.relais.rest.Call;
 import io.relais.spi.Plugin;
@@ -42,6 +44,8 @@ class ConventionsTest {
           "io.relais.plugins.raft.NoMetrics",
           "io.relais.server.log.StderrLog");
 
+  private static final String RE2_COMPILERS = ".*\\.(compile\\(.*|matches\\(.*,.*)";
+
   private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");
 
   @Test
@@ -52,6 +56,23 @@ class ConventionsTest {
             .haveNameNotMatching(
                 "(?:.*[.$])?(?:Abstract|Base)[A-Z][^.$]*"
                     + "|.*(?:Manager|Helper|Utils?|Impl|Base|Info|Data|Processor)");
+
+    rule.check(Product.CLASSES);
+  }
+
+  @Test
+  void re2_expressions_are_compiled_only_after_the_check_for_a_hang() {
+    var rule =
+        noClasses()
+            .that()
+            .doNotBelongToAnyOf(Regexes.class)
+            .should()
+            .accessTargetWhere(
+                describe(
+                    "a method of RE2/J that compiles",
+                    access ->
+                        access.getTargetOwner().getName().equals("com.google.re2j.Pattern")
+                            && access.getTarget().getFullName().matches(RE2_COMPILERS)));
 
     rule.check(Product.CLASSES);
   }
