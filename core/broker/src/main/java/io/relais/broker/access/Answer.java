@@ -15,6 +15,9 @@ public sealed interface Answer {
   /// after no other refusal.
   Refuse NO_ROOM = new Refuse(ReasonCode.SERVER_BUSY, "too many logins are waiting");
 
+  /// The sources of a new listener are not in place yet.
+  Refuse LISTENER_OPENING = new Refuse(ReasonCode.SERVER_BUSY, "the listener is still starting");
+
   /// @param username the client's user name from now on; null: none
   record Accept(@Nullable String username, Grant grant) implements Answer {
     public Accept(@Nullable String username) {
@@ -24,7 +27,12 @@ public sealed interface Answer {
 
   /// @param why for the log and for `explain`. The client does not get it, and it must not contain
   ///   secrets
-  record Refuse(ReasonCode reason, String why) implements Answer {}
+  record Refuse(ReasonCode reason, String why) implements Answer {
+    /// Whether the node is stopping or the listener is opening, so the client should connect again.
+    public boolean isForMaintenance() {
+      return reason == ReasonCode.SERVER_SHUTTING_DOWN || this == LISTENER_OPENING;
+    }
+  }
 
   record Abstain() implements Answer {}
 }

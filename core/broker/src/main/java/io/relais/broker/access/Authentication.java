@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// clients may use [#WAITING_BYTES_MAX], which is divided fairly between addresses. Further clients
 /// get the answer that the server is busy.
 public final class Authentication {
-  /// Why a login is refused while the sources of a new listener are not in place yet.
-  public static final String LISTENER_OPENING = "the listener is still starting";
-
   public static final long WAITING_BYTES_MAX = 16 << 20;
 
   /// The memory for each login in addition to its credentials, because the connection stays open.
@@ -104,6 +101,11 @@ public final class Authentication {
     return links(listener).stream().map(Link::source).toList();
   }
 
+  /// Whether the sources of a listener are not in place yet, see [Answer#LISTENER_OPENING].
+  public boolean isOpening(String listener) {
+    return sources.of(listener) == null;
+  }
+
   private List<Link> links(String listener) {
     return Objects.requireNonNullElse(sources.of(listener), List.of());
   }
@@ -132,7 +134,7 @@ public final class Authentication {
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
     List<Link> asked = sources.of(client.listener());
     if (asked == null) {
-      reply.accept(new Answer.Refuse(ReasonCode.SERVER_BUSY, LISTENER_OPENING));
+      reply.accept(Answer.LISTENER_OPENING);
       return;
     }
     if (asked.stream().noneMatch(one -> one.source.isConfigured())) {

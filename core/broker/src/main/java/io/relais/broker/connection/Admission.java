@@ -1,5 +1,6 @@
 package io.relais.broker.connection;
 
+import io.relais.broker.access.Answer;
 import io.relais.broker.access.Authentication;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Ban;
@@ -160,9 +161,13 @@ public final class Admission {
 
   /// @param why for the log. The client only learns that its login was refused
   void refuseLogin(ReasonCode reason, String why) {
-    LOG.debug("{} is refused: {}", connection, why);
-    loop.counters().increment(Counter.ofRefusedLogin(reason));
-    life().refuseLogin(reason, why);
+    refuseLogin(new Answer.Refuse(reason, why));
+  }
+
+  void refuseLogin(Answer.Refuse refusal) {
+    LOG.debug("{} is refused: {}", connection, refusal.why());
+    loop.counters().increment(Counter.ofRefusedLogin(refusal.reason()));
+    life().refuseLogin(refusal);
   }
 
   /// @return whether the client was refused

@@ -3,7 +3,7 @@ package io.relais.broker.connection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.relais.broker.MaintenanceReasonCodes;
-import io.relais.broker.access.Authentication;
+import io.relais.broker.access.Answer;
 import io.relais.broker.access.Client;
 import io.relais.broker.client.PauseReason;
 import io.relais.broker.count.Counter;
@@ -146,9 +146,11 @@ public final class Lifecycle implements SessionConnection.Termination {
     sendRefusal(reason, why, properties);
   }
 
-  /// @param why for the log. The client only learns that its login was refused
-  void refuseLogin(ReasonCode reason, String why) {
-    if (reason == ReasonCode.SERVER_SHUTTING_DOWN || why.equals(Authentication.LISTENER_OPENING)) {
+  /// The cause goes to the log. The client only learns that its login was refused.
+  void refuseLogin(Answer.Refuse refusal) {
+    ReasonCode reason = refusal.reason();
+    String why = refusal.why();
+    if (refusal.isForMaintenance()) {
       refuseForMaintenance(reason, why);
       return;
     }
@@ -241,9 +243,13 @@ public final class Lifecycle implements SessionConnection.Termination {
   /// Sends DISCONNECT, if this MQTT version has it, and closes the connection. The will is
   /// published.
   void disconnect(ReasonCode reason, @Nullable String why) {
+    disconnect(reason, why, true);
+  }
+
+  private void disconnect(ReasonCode reason, @Nullable String why, boolean sendsReason) {
     logDisconnect(reason, why);
     if (phase == Phase.OPEN) {
-      connection.replies().disconnect(reason, why, Properties.builder());
+      reportDisconnect(reason, why, Properties.builder(), sendsReason);
       closeAfterSending(reason, Command.Parting.LOST);
     } else {
       closeNow(reason, Command.Parting.LOST, -1);
@@ -412,7 +418,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     Runnable close =
         () -> {
           if (phase == Phase.CLOSING) {
-            reportMaintenance(reason, why, properties);
+            reportDisconnect(reason, why, properties, sendsMaintenanceReason());
             connection.deadlines().onEndBegan();
             finishSending();
           }
@@ -431,18 +437,12 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   /// Like [#disconnect], so the will is published.
   public void disconnectForMaintenance(ReasonCode reason, String why) {
-    logDisconnect(reason, why);
-    if (phase == Phase.OPEN) {
-      reportMaintenance(reason, why, Properties.builder());
-      closeAfterSending(reason, Command.Parting.LOST);
-    } else {
-      closeNow(reason, Command.Parting.LOST, -1);
-    }
+    disconnect(reason, why, isOpen() && sendsMaintenanceReason());
   }
 
-  private void reportMaintenance(
-      ReasonCode reason, @Nullable String why, Properties.Builder properties) {
-    if (sendsMaintenanceReason()) {
+  private void reportDisconnect(
+      ReasonCode reason, @Nullable String why, Properties.Builder properties, boolean sendsReason) {
+    if (sendsReason) {
       connection.replies().disconnect(reason, why, properties);
     } else if (why != null) {
       connection.trace().note("is disconnected: " + why);

@@ -52,6 +52,10 @@ final class Login {
     givenName = said.username();
     method = said.properties().string(Property.AUTHENTICATION_METHOD);
     if (method != null) {
+      if (authentication.isOpening(asking.listener())) { // it may be about to get this method
+        admission().refuseLogin(Answer.LISTENER_OPENING);
+        return;
+      }
       exchange = authentication.begin(method, asking.withUsername(certificateName));
       if (exchange == null) { // [MQTT-4.12.0-1]
         admission()
@@ -113,9 +117,9 @@ final class Login {
     switch (answer) {
       case Answer.Accept(String username, Grant grant) ->
           admission().onLoggedIn(asking.with(username, grant));
-      case Answer.Refuse refuse when refuse.equals(Answer.NO_ROOM) && mayWait() ->
+      case Answer.Refuse refuse when refuse == Answer.NO_ROOM && mayWait() ->
           retry(() -> ask(asking, said));
-      case Answer.Refuse(ReasonCode reason, String why) -> admission().refuseLogin(reason, why);
+      case Answer.Refuse refuse -> admission().refuseLogin(refuse);
       case Answer.Abstain() ->
           throw new IllegalStateException("The chain of authentication always decides");
     }
@@ -143,7 +147,7 @@ final class Login {
             onLoop(
                 () -> {
                   boolean isSmall = data == null || data.length <= RETRIED_BYTES_MAX;
-                  if (isSmall && next.equals(Step.NO_ROOM) && mayWait()) {
+                  if (isSmall && next == Step.NO_ROOM && mayWait()) {
                     retry(() -> step(with, data));
                   } else {
                     onStep(next);

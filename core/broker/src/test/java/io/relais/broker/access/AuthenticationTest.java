@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -37,6 +38,24 @@ class AuthenticationTest {
 
     assertThat(ask(none, true, "ann", "anything")).isEqualTo(new Answer.Accept(null));
     assertThat(ask(none, true, null, null)).isEqualTo(new Answer.Accept(null));
+  }
+
+  @Test
+  void a_listener_whose_sources_are_not_in_place_refuses_for_maintenance() throws Exception {
+    var chain = new Authentication(List.of());
+    chain.change(List.of(), Map.of("older", List.of()));
+
+    assertThat(ask(chain, true, "ann", "x")).isSameAs(Answer.LISTENER_OPENING);
+    assertThat(chain.isOpening("newer")).isTrue();
+    assertThat(chain.isOpening("older")).isFalse();
+  }
+
+  @Test
+  void the_text_of_a_refusal_does_not_make_it_one_for_maintenance() {
+    Answer.Refuse opening = Answer.LISTENER_OPENING;
+
+    assertThat(opening.isForMaintenance()).isTrue();
+    assertThat(new Answer.Refuse(opening.reason(), opening.why()).isForMaintenance()).isFalse();
   }
 
   @Test

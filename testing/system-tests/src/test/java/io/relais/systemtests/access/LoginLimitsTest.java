@@ -101,6 +101,25 @@ class LoginLimitsTest {
     }
   }
 
+  @Test
+  void a_login_during_a_stop_or_while_its_listener_opens_is_closed_without_a_packet()
+      throws Exception {
+    var source = new Thinking();
+    try (var relais = EmbeddedRelais.start(List.of(source), Policy.OPEN);
+        var clients = new Clients(relais)) {
+      var stopping = new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping");
+      for (ProtocolVersion version : List.of(MQTT_5, MQTT_3_1_1)) {
+        for (Answer answer : List.of(stopping, Answer.LISTENER_OPENING)) {
+          MqttSocket client = connecting(clients, version, "thought-about", "x");
+          Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked")
+              .accept(answer);
+
+          client.expectClosed();
+        }
+      }
+    }
+  }
+
   private static ReasonCode answer(Clients clients, ProtocolVersion version, String password) {
     return connecting(clients, version, "ann", password).expect(Packet.Connack.class).reason();
   }

@@ -14,6 +14,7 @@ import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +52,7 @@ class MaintenanceTest {
       watcher.sendPublish("wills", "needs a majority", 2, 1);
       older.expectClosed();
       sendConnect(cluster, "n2", MQTT_5).expectClosed();
+      watcher.expectClosed(Duration.ofMinutes(1)); // its PUBREC is overdue after 30 seconds
     }
   }
 
