@@ -55,7 +55,7 @@ public final class ClusterPaths implements PublishPaths {
   private boolean forwardsCurrent; // whether the current message is forwarded directly
   private boolean resends; // a forwarded message fell back to the log, so the rest must follow
   private List<Runnable> afterPendingForwards = List.of();
-  private @Nullable Runnable afterWrites;
+  private Runnable writeObserver = () -> {};
   private boolean paused;
 
   public ClusterPaths(
@@ -163,16 +163,8 @@ public final class ClusterPaths implements PublishPaths {
   }
 
   @Override
-  public void afterWrites(Runnable then) {
-    afterWrites = then;
-  }
-
-  private void runIfWritten() {
-    Runnable then = afterWrites;
-    if (then != null && !hasWrites()) {
-      afterWrites = null;
-      then.run();
-    }
+  public void observeWrites(Runnable observer) {
+    writeObserver = observer;
   }
 
   @Override
@@ -245,7 +237,7 @@ public final class ClusterPaths implements PublishPaths {
         },
         () -> {
           onPassed(append.message().qos());
-          runIfWritten();
+          writeObserver.run();
         });
   }
 
@@ -266,7 +258,7 @@ public final class ClusterPaths implements PublishPaths {
       List<Runnable> waiting = afterPendingForwards;
       afterPendingForwards = List.of();
       waiting.forEach(Runnable::run);
-      runIfWritten();
+      writeObserver.run();
     }
   }
 

@@ -41,8 +41,8 @@ public interface PublishPaths {
   /// Whether QoS 1 or 2 messages of the publisher wait for the store or for other nodes.
   boolean hasWrites();
 
-  /// Runs a task when [#hasWrites] has become false. Only one task can wait.
-  void afterWrites(Runnable then);
+  /// Sets the one observer that runs whenever [#hasWrites] may have become false.
+  void observeWrites(Runnable observer);
 
   /// Whether the route has all subscribers that a message of this QoS must reach.
   boolean isComplete(int qos, Route route);

@@ -20,7 +20,7 @@ public final class SingleNodePaths implements PublishPaths {
   private final Distributor distributor;
   private final AckLevel storedLevel;
   private final int[] inTransit = new int[3]; // messages in flight to the store, by QoS
-  private @Nullable Runnable afterWrites;
+  private Runnable writeObserver = () -> {};
 
   public SingleNodePaths(Distributor distributor, AckLevel storedLevel) {
     this.distributor = distributor;
@@ -64,16 +64,8 @@ public final class SingleNodePaths implements PublishPaths {
   }
 
   @Override
-  public void afterWrites(Runnable then) {
-    afterWrites = then;
-  }
-
-  private void runIfWritten() {
-    Runnable then = afterWrites;
-    if (then != null && !hasWrites()) {
-      afterWrites = null;
-      then.run();
-    }
+  public void observeWrites(Runnable observer) {
+    writeObserver = observer;
   }
 
   @Override
@@ -107,7 +99,7 @@ public final class SingleNodePaths implements PublishPaths {
             distributor.distributeStored(append.message(), route, members, trace);
           }
           answered.accept(outcome);
-          runIfWritten();
+          writeObserver.run();
         };
     distributor.loop().lane().submit(append, series, unused -> {}, stored);
   }

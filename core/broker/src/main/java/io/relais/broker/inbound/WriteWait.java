@@ -39,6 +39,7 @@ final class WriteWait {
     this.loop = loop;
     this.connection = connection;
     this.paths = paths;
+    paths.observeWrites(this::onWriteEnded);
   }
 
   boolean isAllowed() {
@@ -51,10 +52,12 @@ final class WriteWait {
         loop.eventLoop().schedule(this::onTimeout, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
     held = new Held(publish, timeout, loop.nowMillis());
     connection.pause(PauseReason.WRITE);
-    paths.afterWrites(this::onWritten);
   }
 
-  private void onWritten() {
+  private void onWriteEnded() {
+    if (paths.hasWrites()) {
+      return;
+    }
     hasGivenUp = false;
     Held waited = held;
     if (waited == null) {
