@@ -55,10 +55,6 @@ final class WebSocketFrames extends ChannelDuplexHandler {
   /// With TLS, a header in a buffer of its own would also be a record of its own.
   private final boolean isSecure;
 
-  WebSocketFrames() {
-    this(false);
-  }
-
   WebSocketFrames(boolean isSecure) {
     this.isSecure = isSecure;
   }

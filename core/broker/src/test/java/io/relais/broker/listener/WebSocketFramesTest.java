@@ -33,7 +33,7 @@ class WebSocketFramesTest {
           frames.writeBytes(WebSocketListenerTest.frame(0x8A, new byte[random.nextInt(126)]));
         }
       }
-      EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames());
+      EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
 
       byte[] all = frames.toByteArray();
       for (int at = 0; at < all.length; ) {
@@ -49,7 +49,7 @@ class WebSocketFramesTest {
 
   @Test
   void payload_is_passed_on_before_its_frame_is_complete() {
-    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames());
+    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
     ByteBuf start = Unpooled.buffer();
     start.writeByte(0x82).writeByte(0x80 | 127).writeLong(1L << 40).writeInt(0).writeInt(42);
 
@@ -62,7 +62,7 @@ class WebSocketFramesTest {
   @ParameterizedTest
   @CsvSource({"2, 2", "125, 2", "126, 4", "65535, 4", "65536, 10"})
   void each_packet_is_one_binary_frame(int bytes, int headerBytes) {
-    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames());
+    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
 
     channel.writeOutbound(Unpooled.wrappedBuffer(packet(bytes)));
 
@@ -85,7 +85,7 @@ class WebSocketFramesTest {
 
   @Test
   void packets_that_are_written_together_leave_together_and_in_frames_of_their_own() {
-    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames());
+    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
     byte[] large = packet(300);
 
     channel.writeOutbound(Unpooled.wrappedBuffer(packet(2), packet(3), Arrays.copyOf(large, 9)));
@@ -116,7 +116,7 @@ class WebSocketFramesTest {
 
   @Test
   void a_close_from_our_side_is_announced_with_1000() {
-    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames());
+    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
 
     channel.close().syncUninterruptibly();
 
