@@ -56,9 +56,19 @@ public final class RewriteRules {
 
   private Rewrites stored() {
     String text = broker.store().documents().get(SETTINGS, KEY);
-    return text == null
-        ? Rewrites.NONE
-        : parse(Arrays.asList(Json.MAPPER.readValue(text, RewriteRule[].class)));
+    return text == null ? Rewrites.NONE : parseStored(text);
+  }
+
+  /// The API stores only valid rules, but an imported export may have been edited.
+  static Rewrites parseStored(String json) {
+    try {
+      return parse(Arrays.asList(Json.MAPPER.readValue(json, RewriteRule[].class)));
+    } catch (ApiException e) {
+      throw new IllegalArgumentException(
+          "The stored rewrite rules are invalid: %s. Set %s in the configuration to override them"
+              .formatted(e.getMessage(), KEY),
+          e);
+    }
   }
 
   public List<RewriteRule> inForce() {
