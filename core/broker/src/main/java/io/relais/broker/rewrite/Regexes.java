@@ -4,21 +4,19 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
-import org.jspecify.annotations.Nullable;
 
-/// Compiles RE2 expressions. No other class may call [Pattern#compile], because RE2/J 1.8 never
-/// finishes folding the case of the letters U+1C80 to U+1C88. The JDK gives them upper-case forms
-/// that the tables of RE2/J do not lead back from.
+/// Compiles RE2 expressions. No other class may call [Pattern#compile], because RE2/J 1.8 fails to
+/// return for two kinds of expressions:
 ///
-/// To refuse only the expressions that hang, this class reads an expression as RE2/J's parser does.
-/// It leaves syntax errors to that parser.
+/// - It never finishes folding the case of the letters U+1C80 to U+1C88. The JDK gives them
+///   upper-case forms that the tables of RE2/J do not lead back from.
+/// - It expands nested repetitions like `((a{1000}){1000}){1000}` until the heap is full.
 ///
-/// Owner: an instance reads one expression, on the caller's thread.
+/// To refuse only those expressions, this class reads an expression as RE2/J's parser does. It
+/// leaves syntax errors to that parser.
+///
+/// Owner: an instance reads one expression, on the caller's thread. Limits: [#EXPANDED_MAX].
 public final class Regexes {
-  /// Why an expression is refused, and what to write instead.
-  public static final String UNFOLDABLE =
-      "(?i) is not supported for U+1C80 to U+1C88; use \\pL for all letters, or a range without them";
-
   private static final int FIRST_UNFOLDABLE = 0x1C80;
   private static final int LAST_UNFOLDABLE = 0x1C88;
 
@@ -26,60 +24,65 @@ public final class Regexes {
   private static final int FIRST_FOLDED = 'A';
   private static final int LAST_FOLDED = 0x1044F;
 
+  /// The number of characters and classes after all repetitions are written out.
+  private static final int EXPANDED_MAX = 1_000_000;
+
+  /// RE2/J refuses a higher count in `{}` itself.
+  private static final int REPETITIONS_MAX = 1_000;
+
+  /// The state at the start of a group.
+  private record OpenGroup(boolean ignoresCase, long expanded) {}
+
   private final String source;
-  private final ArrayDeque<Boolean> outerIgnoresCase = new ArrayDeque<>(); // for each open group
+  private final ArrayDeque<OpenGroup> groups = new ArrayDeque<>();
   private boolean ignoresCase;
+  private long expanded;
+  private long lastExpanded; // the size of the character, class or group that `{}` would repeat
   private int at;
 
   private Regexes(String source) {
     this.source = source;
   }
 
-  /// @throws PatternSyntaxException if the expression is invalid, or would hang
+  /// @throws PatternSyntaxException if the expression is invalid, or RE2/J would not return
   public static Pattern compile(String source) {
     return compile(source, 0);
   }
 
   /// @param flags those of [Pattern]
-  /// @throws PatternSyntaxException if the expression is invalid, or would hang
+  /// @throws PatternSyntaxException if the expression is invalid, or RE2/J would not return
   static Pattern compile(String source, int flags) {
-    String prefix = (flags & Pattern.CASE_INSENSITIVE) == 0 ? "" : "(?i)";
-    String part = new Regexes(prefix + source).findUnfoldable();
-    if (part != null) {
-      throw new PatternSyntaxException(UNFOLDABLE, part);
-    }
+    check((flags & Pattern.CASE_INSENSITIVE) == 0 ? source : "(?i)" + source);
     return Pattern.compile(source, flags);
   }
 
-  /// Whether [#compile] refuses the expression with [#UNFOLDABLE].
-  public static boolean wouldHang(String source) {
-    return new Regexes(source).findUnfoldable() != null;
+  /// @throws PatternSyntaxException if RE2/J would not return. Syntax errors are not detected
+  public static void check(String source) {
+    new Regexes(source).read();
   }
 
-  /// @return the first character or range that RE2/J cannot fold, or null
-  private @Nullable String findUnfoldable() {
-    String found = null;
-    while (found == null && at < source.length()) {
+  private void read() {
+    while (at < source.length()) {
       int start = at;
       if (skip("(")) {
         readGroupStart();
       } else if (skip(")")) {
-        ignoresCase = !outerIgnoresCase.isEmpty() && outerIgnoresCase.pop();
+        endGroup();
       } else if (skip("[")) {
-        found = readClass();
+        readClass();
       } else if (skip("\\Q")) {
-        found = readQuoted();
-      } else {
-        int character = readCharacter();
-        found = unfoldable(start, character, character);
+        readQuoted();
+      } else if (skipNamedClass()) {
+        countOne();
+      } else if (!readRepetition()) {
+        checkCharacter(start, readCharacter());
       }
     }
-    return found;
   }
 
   /// Flags apply until the end of the group that contains them, or that they begin.
   private void readGroupStart() {
-    boolean outer = ignoresCase;
+    var group = new OpenGroup(ignoresCase, expanded);
     if (skip("?")) {
       boolean isSetting = true;
       while (at < source.length() && "imsU-".indexOf(source.charAt(at)) >= 0) {
@@ -90,33 +93,61 @@ public final class Regexes {
       if (skip(")")) {
         return;
       }
+      skip(":");
     }
-    outerIgnoresCase.push(outer);
+    groups.push(group);
   }
 
-  private @Nullable String readQuoted() {
-    String found = null;
-    while (found == null && at < source.length() && !skip("\\E")) {
+  private void endGroup() {
+    OpenGroup group = groups.poll();
+    if (group != null) {
+      ignoresCase = group.ignoresCase;
+      expanded = Math.max(expanded, group.expanded + 1); // an empty group is compiled too
+      lastExpanded = expanded - group.expanded;
+    }
+  }
+
+  /// Reads `{n}`, `{n,}` or `{n,m}`. Any other `{` is an ordinary character.
+  private boolean readRepetition() {
+    int start = at;
+    if (skip("{") && isDigit(10)) {
+      int count = readNumber(10, Integer.MAX_VALUE);
+      count = skip(",") ? Math.max(count, readNumber(10, Integer.MAX_VALUE)) : count;
+      if (skip("}")) {
+        long added = lastExpanded * (Math.clamp(count, 1, REPETITIONS_MAX) - 1);
+        expanded += added;
+        lastExpanded += added;
+        if (expanded > EXPANDED_MAX) {
+          throw new PatternSyntaxException(
+              "its repetitions expand to more than " + EXPANDED_MAX + " characters; use * or +",
+              source.substring(start, at));
+        }
+        return true;
+      }
+    }
+    at = start;
+    return false;
+  }
+
+  private void readQuoted() {
+    while (at < source.length() && !skip("\\E")) {
       int start = at;
-      int character = next();
-      found = unfoldable(start, character, character);
+      checkCharacter(start, next());
     }
-    return found;
   }
 
-  private @Nullable String readClass() {
+  private void readClass() {
     skip("^");
     int first = at; // where `]` is an ordinary character
-    String found = null;
-    while (found == null && at < source.length() && (at == first || !skip("]"))) {
+    while (at < source.length() && (at == first || !skip("]"))) {
       int start = at;
       if (!skipNamedClass()) {
         int low = readCharacter();
         int high = !source.startsWith("-]", at) && skip("-") ? readCharacter() : low;
-        found = unfoldable(start, low, high);
+        checkFolding(start, low, high);
       }
     }
-    return found;
+    countOne();
   }
 
   /// Skips `[:alpha:]`, `\p{Greek}`, `\pL` or `\d`. These cannot begin a range, and never hang.
@@ -165,12 +196,24 @@ public final class Regexes {
         && HexFormat.fromHexDigit(source.charAt(at)) < radix;
   }
 
-  /// @return the text from `start` on if RE2/J cannot fold this range, otherwise null
-  private @Nullable String unfoldable(int start, int low, int high) {
+  private void checkCharacter(int start, int character) {
+    checkFolding(start, character, character);
+    countOne();
+  }
+
+  /// @param start where the range begins in the source
+  private void checkFolding(int start, int low, int high) {
     boolean isFolded = ignoresCase && (low > FIRST_FOLDED || high < LAST_FOLDED);
-    return isFolded && low <= LAST_UNFOLDABLE && high >= FIRST_UNFOLDABLE
-        ? source.substring(start, at)
-        : null;
+    if (isFolded && low <= LAST_UNFOLDABLE && high >= FIRST_UNFOLDABLE) {
+      throw new PatternSyntaxException(
+          "(?i) is not supported for U+1C80 to U+1C88; use \\pL for all letters, or a range without them",
+          source.substring(start, at));
+    }
+  }
+
+  private void countOne() {
+    expanded++;
+    lastExpanded = 1;
   }
 
   /// @return 0 at the end

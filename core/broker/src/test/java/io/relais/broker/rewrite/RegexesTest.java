@@ -59,4 +59,33 @@ class RegexesTest {
   void a_similar_expression_that_does_not_hang_is_compiled(String source) {
     assertThat(Regexes.compile(source).pattern()).isEqualTo(source);
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "((a{1000}){1000}){1000}",
+        "(?:(?:[a-z]{0,1000}){1,1000}){1000,}",
+        "((\\pL{100}x){100}|y){1000}",
+        "(((){1000}){1000}){1000}"
+      })
+  void repetitions_that_would_fill_the_heap_are_refused(String source) {
+    assertThatThrownBy(() -> Regexes.compile(source))
+        .isInstanceOf(PatternSyntaxException.class)
+        .hasMessageContaining("expand to more than 1000000 characters");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(a{50}){50}",
+        "(a{1000})(b{1000})(c{1000})",
+        "(([0-9a-f]{32}/){8}x){4}",
+        "((a\\{1000}){100}){100}",
+        "((a[{1000}]){100}){100}",
+        "((\\x{1000}){100}){100}",
+        "((a{,1000}){10}){10}"
+      })
+  void repetitions_that_fit_are_compiled(String source) {
+    assertThat(Regexes.compile(source).pattern()).isEqualTo(source);
+  }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A row with a [#problem] does not lock its user out of other topics. An allow row then allows
 /// nothing. Any other row denies whatever its valid columns match, and so does an allow row with an
-/// expression that would hang RE2/J.
+/// expression that RE2/J cannot compile in limited time and memory.
 ///
 /// Owner: immutable.
 public final class PermissionRow {
@@ -92,14 +92,16 @@ public final class PermissionRow {
         Map.of("permission", "allow", "action", "all"), List.of(requireNonNullElse(topic, "")));
   }
 
-  /// @return whether one of the row's expressions would hang
+  /// @return whether [Regexes#check] refuses one of the row's expressions
   private boolean noteRefusedRegex(Map<String, String> columns) {
     for (String name : COLUMNS) {
-      String regex = columns.getOrDefault(name, "");
-      if (name.endsWith("_re") && Regexes.wouldHang(regex)) {
+      String regex = name.endsWith("_re") ? columns.getOrDefault(name, "") : "";
+      try {
+        Regexes.check(regex);
+      } catch (PatternSyntaxException e) {
         problem =
             "a rule has the %s '%.100s', so it denies: %s"
-                .formatted(name, regex, Regexes.UNFOLDABLE);
+                .formatted(name, regex, e.getDescription());
         return true;
       }
     }
