@@ -26,6 +26,13 @@ public final class Units {
           return times(written.group(1), 1L << (10 * power), text);
         }
       }
+      for (String known : SIZES) {
+        if (unit.matches("(?i)" + known.charAt(0) + "(i?B)?")) {
+          throw new IllegalArgumentException(
+              "is '%s'; did you mean %s%s? The units are B, KiB, MiB, GiB and TiB"
+                  .formatted(text, written.group(1), known));
+        }
+      }
     }
     throw new IllegalArgumentException(
         "is '%s'; write a size like 65536, 256KiB, 1MiB or 2GiB".formatted(text));

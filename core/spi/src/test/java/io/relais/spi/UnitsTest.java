@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class UnitsTest {
@@ -31,5 +32,20 @@ class UnitsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Units.parseDuration("5 weeks"))
         .withMessage("is '5 weeks'; write a duration like 500ms, 10s, 5m, 2h or 30d");
+  }
+
+  @Test
+  void a_size_with_another_spelling_of_the_unit_gets_a_suggestion() {
+    Map.of(
+            "256MB", "256MiB",
+            "256 mb", "256MiB",
+            "256M", "256MiB",
+            "64kB", "64KiB",
+            "2gib", "2GiB")
+        .forEach(
+            (written, suggested) ->
+                assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Units.parseSize(written))
+                    .withMessageStartingWith("is '%s'; did you mean %s?", written, suggested));
   }
 }

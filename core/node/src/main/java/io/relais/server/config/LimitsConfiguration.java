@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record LimitsConfiguration(
     @Key(
             value =
-                "Maximum payload size, up to 268435455 bytes. The rest of a packet can use another 192 KiB.",
+                "Maximum payload size, up to `256MiB`, the maximum packet size of MQTT. The rest of a packet can use another 192 KiB.",
             defaultValue = "1MiB",
             setBy = SetBy.SCOPE)
         @Applies(Effect.CONNECT)
@@ -205,7 +205,10 @@ public record LimitsConfiguration(
   public static final Duration NEVER = Units.NEVER;
 
   /// The largest Remaining Length.
-  static final int REMAINING_LENGTH_MAX = 268_435_455;
+  private static final int REMAINING_LENGTH_MAX = 268_435_455;
+
+  /// The largest Remaining Length, rounded up by one byte so that users can write `256MiB`.
+  static final int PAYLOAD_BYTES_MAX = 256 << 20;
 
   private static final int HEADROOM_BYTES = 192 * 1024;
   private static final int MANY = 100_000_000;
@@ -213,7 +216,7 @@ public record LimitsConfiguration(
 
   public LimitsConfiguration {
     Violations violations = new Violations();
-    violations.size("payload-bytes", payloadBytes, 1, REMAINING_LENGTH_MAX);
+    violations.size("payload-bytes", payloadBytes, 1, PAYLOAD_BYTES_MAX);
     violations.range("queue-messages", queueMessages, 1, MANY);
     violations.size("queue-bytes", queueBytes, 1024, 1L << 50);
     violations.range("subscriptions", subscriptions, 1, MANY);

@@ -204,7 +204,7 @@ public record ListenerConfiguration(
         "is '%s'; it must begin with / and contain no spaces, ? or #".formatted(path));
     violations.range("max-connections", maxConnections, 1, 100_000_000);
     violations.range("connection-rate", connectionRate, 0, 100_000_000);
-    violations.size("payload-bytes", payloadBytes, 0, LimitsConfiguration.REMAINING_LENGTH_MAX);
+    violations.size("payload-bytes", payloadBytes, 0, LimitsConfiguration.PAYLOAD_BYTES_MAX);
     violations.size("tls-record-bytes", tlsRecordBytes, TlsRecords.BYTES_MIN, TlsRecords.BYTES_MAX);
     violations.range(
         "connect-timeout", connectTimeout, Duration.ofMillis(100), Duration.ofHours(1));
