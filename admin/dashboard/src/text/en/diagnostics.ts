@@ -73,6 +73,7 @@ export const diagnostics = {
     match: "Subscriptions",
     deliver: "Delivery",
     queue: "Queue",
+    size: "Size",
     "shared-group": "Shared subscription",
     acknowledge: "Acknowledgement",
     filter: "Topic filter",

@@ -76,6 +76,7 @@ export const diagnostics: typeof English = {
     match: "Suscripciones",
     deliver: "Entrega",
     queue: "Cola",
+    size: "Tamaño",
     "shared-group": "Suscripción compartida",
     acknowledge: "Confirmación",
     filter: "Filtro de topic",

@@ -77,6 +77,7 @@ export const diagnostics: typeof English = {
     match: "Abonnements",
     deliver: "Distribution",
     queue: "File",
+    size: "Taille",
     "shared-group": "Abonnement partagé",
     acknowledge: "Acquittement",
     filter: "Filtre de topic",

@@ -166,7 +166,6 @@ public final class Broker implements AutoCloseable {
             (int) settings.mqtt().sysInterval().toSeconds(),
             version);
     var events = new ClientEvents(settings.mqtt().events(), distributors, drops, store.calendar());
-    drops.tell(events::dropped);
     var flapping =
         new Flapping(
             settings.flapping(),
@@ -174,6 +173,11 @@ public final class Broker implements AutoCloseable {
             store::logTimeMillis);
     refusals = new RefusalLog(settings.logsRefusals());
     refusals.tell(this::onFailedHandshake);
+    drops.tell(
+        drop -> {
+          events.dropped(drop);
+          refusals.onDropped(drop);
+        });
     var reports =
         new ConnectionReports(
             refusals, new ConnectionLog(settings.logsConnections()), events, flapping);

@@ -91,6 +91,11 @@ public final class FakeConnection implements ConnectionControl {
   }
 
   @Override
+  public String payloadSetting() {
+    return "limits.payload-bytes";
+  }
+
+  @Override
   public boolean isOfBridge() {
     return false;
   }

@@ -144,7 +144,8 @@ public final class Settings {
         reach(listener, configuration.listeners()),
         listener.handshakeTimeout(),
         listener.proxyTls(),
-        listener.tlsRecordBytes());
+        listener.tlsRecordBytes(),
+        listener.payloadBytes() != 0);
   }
 
   private static Reach reach(ListenerConfiguration listener, List<ListenerConfiguration> all) {

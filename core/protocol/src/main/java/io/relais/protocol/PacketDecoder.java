@@ -124,7 +124,26 @@ public final class PacketDecoder {
   public static void publish(
       ProtocolVersion v, Sender from, byte[] a, int at, int end, PublishView into)
       throws MalformedPacket {
-    int body = bodyOf(v, a, at, end);
+    publishFields(v, from, a, at, bodyOf(v, a, at, end), end, into);
+  }
+
+  /// Decodes the fields before the payload of a client's PUBLISH that may be incomplete. Its fixed
+  /// header must be complete. The view ends at `end`.
+  ///
+  /// @return false if these fields are incomplete or malformed
+  public static boolean publishStart(
+      ProtocolVersion v, byte[] a, int at, int end, PublishView into) {
+    try {
+      publishFields(v, Sender.CLIENT, a, at, afterVariable(a, at + 1), end, into);
+      return true;
+    } catch (MalformedPacket unreadable) {
+      return false;
+    }
+  }
+
+  private static void publishFields(
+      ProtocolVersion v, Sender from, byte[] a, int at, int body, int end, PublishView into)
+      throws MalformedPacket {
     requireType(type(a[at]) == PacketType.PUBLISH, a[at]);
     int next = Fields.binaryEnd(a, body, end, "The Topic Name of PUBLISH");
     into.onHeader(v, a, at, end, body + 2, next);

@@ -25,6 +25,9 @@ public interface ConnectionControl {
   /// The largest payload that the listener accepts.
   int payloadBytesMax();
 
+  /// The name of the setting behind [#payloadBytesMax], for messages.
+  String payloadSetting();
+
   /// Whether the client is a bridge of this node.
   boolean isOfBridge();
 

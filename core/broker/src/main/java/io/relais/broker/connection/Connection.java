@@ -35,6 +35,7 @@ import io.relais.protocol.Packet;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.Property;
+import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.Sender;
@@ -392,6 +393,35 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   // ---- clients that break the protocol
 
+  /// A packet exceeds the size limit. Only its first bytes, from `at` to `end`, may have arrived.
+  ///
+  /// @return the error that ends the connection
+  MalformedPacket onTooLarge(byte[] array, int at, int end, int packetBytes, int packetBytesMax) {
+    PacketType type = PacketType.of(array[at] >> 4 & 15);
+    Session session = life.isOpen() ? claim.session() : null;
+    String why =
+        "%s has %d bytes, the limit is %d (%s)"
+            .formatted(
+                type,
+                packetBytes,
+                packetBytesMax,
+                session == null
+                    ? "a fixed limit before CONNACK"
+                    : payloadSetting() + " plus 192 KiB");
+    if (session == null || type != PacketType.PUBLISH) {
+      return new MalformedPacket(ReasonCode.PACKET_TOO_LARGE, why);
+    }
+    PublishView view = parts.buffers().publishView();
+    // If only the properties are unreadable, the layout of MQTT 3 still gives the topic.
+    if (PacketDecoder.publishStart(replies.version(), array, at, end, view)
+        || PacketDecoder.publishStart(ProtocolVersion.MQTT_3_1_1, array, at, end, view)) {
+      int payloadBytes = packetBytes - (view.payloadStart() - at);
+      boolean isPayload = view.version() == replies.version() && payloadBytes > payloadBytesMax;
+      return session.inbound().refuseUnread(view, payloadBytes, isPayload ? null : why);
+    }
+    return session.inbound().refuseUnread(array[at], packetBytes, why);
+  }
+
   void onMalformed(MalformedPacket e, byte[] array, int at, int end) {
     loop.counters().increment(Counter.MALFORMED_PACKETS);
     LOG.debug("{} is closed: {} ({})", this, e.getMessage(), e.reason());
@@ -459,6 +489,13 @@ public final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public int payloadBytesMax() {
     return payloadBytesMax;
+  }
+
+  @Override
+  public String payloadSetting() {
+    return peer().listener().hasOwnPayloadLimit()
+        ? "listeners[].payload-bytes"
+        : "limits.payload-bytes";
   }
 
   @Override

@@ -31,6 +31,17 @@ final class PacketReader {
   /// Enough for a will and a token of maximum size, or for a client ID and a will.
   private static final int CONNECT_BYTES_MAX = 128 * 1024;
 
+  /// How long to wait for the topic or client ID of a packet that is too large. Some libraries send
+  /// the fixed header separately.
+  private static final long NAME_WAIT_MILLIS = 250;
+
+  /// The state of that wait. It happens at most once, because the connection then ends.
+  private enum NameWait {
+    NONE,
+    RUNNING,
+    OVER
+  }
+
   /// What the client can still send.
   private enum Source {
     OPEN,
@@ -48,6 +59,7 @@ final class PacketReader {
   private final UnfinishedInput unfinished;
   private @Nullable Throttle throttle; // null: the client may send as fast as it likes
   private Source source = Source.OPEN;
+  private NameWait nameWait = NameWait.NONE;
   private int pauses; // bits of PauseReason
   private int packetBytesMax;
   private boolean handling; // packets are being handled further up the call stack
@@ -123,7 +135,11 @@ final class PacketReader {
         }
         int length =
             PacketDecoder.frameLength(
-                connection.replies().version(), array, at, end, packetBytesMax);
+                connection.replies().version(), array, at, end, Integer.MAX_VALUE);
+        if (length > packetBytesMax) {
+          onTooLarge(array, at, end, length);
+          break;
+        }
         if (length == 0 || length > end - at) {
           unfinished.needs(length);
           break;
@@ -145,6 +161,38 @@ final class PacketReader {
     }
     readOn();
     return at;
+  }
+
+  /// Refuses a packet by its header, without receiving the rest. Waits briefly for the topic or
+  /// client ID, so that the operator can see what was refused.
+  private void onTooLarge(byte[] array, int at, int end, int length) throws MalformedPacket {
+    boolean mayWait = nameWait != NameWait.OVER && end - at < CONNECT_BYTES_MAX;
+    if (!mayWait || !lacksName(array, at, end)) {
+      throw connection.onTooLarge(array, at, end, length, packetBytesMax);
+    }
+    if (nameWait == NameWait.NONE) {
+      nameWait = NameWait.RUNNING;
+      var unused =
+          loop.eventLoop().schedule(this::endNameWait, NAME_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private boolean lacksName(byte[] array, int at, int end) {
+    if (life.phase() == Phase.WAITING) {
+      return PacketDecoder.connectClientId(array, at, end) == null;
+    }
+    return life.isOpen()
+        && PacketType.of(array[at] >> 4 & 15) == PacketType.PUBLISH
+        && !PacketDecoder.publishStart(
+            connection.replies().version(), array, at, end, buffers.publishView());
+  }
+
+  private void endNameWait() {
+    nameWait = NameWait.OVER;
+    if (pauses == 0 && !life.isOver()) {
+      loop.updateTime();
+      handleUnfinished();
+    }
   }
 
   private static boolean isConnect(byte header) {

@@ -54,6 +54,11 @@ public final class Traffic {
     return skippedMillis;
   }
 
+  /// Lets [#takeRefusal] return true again in this period.
+  public void allowRefusal() {
+    refused = false;
+  }
+
   /// @return true once in each period
   public boolean takeRefusal() {
     boolean isFirst = !refused;

@@ -18,6 +18,7 @@ import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
+import io.relais.broker.trace.TracedPublish;
 import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.PublishView;
@@ -148,10 +149,7 @@ public final class Inbound {
     int payloadBytes = view.end() - view.payloadStart();
     observer().onReceived(payloadBytes);
     if (payloadBytes > connection.payloadBytesMax()) {
-      throw new MalformedPacket(
-          ReasonCode.PACKET_TOO_LARGE,
-          "The payload has %d bytes, the limit is %d (limits.payload-bytes)"
-              .formatted(payloadBytes, connection.payloadBytesMax()));
+      throw refuseTooLarge(view, payloadBytes, payloadTooLarge(payloadBytes));
     }
     Route route = topics.route(view);
     if (!route.isPortable() || !view.hasPortableProperties()) {
@@ -223,6 +221,55 @@ public final class Inbound {
     long seconds = view.messageExpirySeconds();
     // A message with expiry 0 is not stored, but connected subscribers still get it.
     return seconds < 0 ? 0 : loop.nowMillis() + Math.max(1, seconds * 1000);
+  }
+
+  // ---- messages that are too large
+
+  /// Refuses a PUBLISH that exceeds the packet size, and whose payload was not received.
+  ///
+  /// @param start the fields before the payload
+  /// @param why null: the payload alone exceeds its limit
+  /// @return the error that ends the connection
+  public MalformedPacket refuseUnread(PublishView start, int payloadBytes, @Nullable String why) {
+    assert loop.inEventLoop();
+    observer().onReceived(0);
+    return refuseTooLarge(start, payloadBytes, why == null ? payloadTooLarge(payloadBytes) : why);
+  }
+
+  /// The same if not even the topic could be read.
+  ///
+  /// @param header the first byte of the packet
+  public MalformedPacket refuseUnread(byte header, int packetBytes, String why) {
+    assert loop.inEventLoop();
+    observer().onReceived(0);
+    var publish =
+        new TracedPublish(clientId, "", header >> 1 & 3, (header & 1) != 0, 0, packetBytes);
+    return refuseTooLarge(publish, null, why);
+  }
+
+  private String payloadTooLarge(int payloadBytes) {
+    return "The payload has %d bytes, the limit is %d (%s)"
+        .formatted(payloadBytes, connection.payloadBytesMax(), connection.payloadSetting());
+  }
+
+  private MalformedPacket refuseTooLarge(PublishView view, int payloadBytes, String why) {
+    Route route;
+    try {
+      route = topics.route(view);
+    } catch (MalformedPacket invalidTopic) {
+      route = null; // the client is told only the first error, which is the size
+    }
+    String topic = route == null ? "" : route.topic();
+    var publish =
+        new TracedPublish(
+            clientId, topic, view.qos(), view.retain(), view.packetId(), payloadBytes);
+    return refuseTooLarge(publish, route, why);
+  }
+
+  private MalformedPacket refuseTooLarge(TracedPublish publish, @Nullable Route route, String why) {
+    loop.counters().increment(Counter.PUBLISH_REFUSED);
+    observer().onTooLarge(publish, route, why);
+    return new MalformedPacket(ReasonCode.PACKET_TOO_LARGE, why);
   }
 
   // ---- access rules

@@ -13,6 +13,7 @@ import io.relais.broker.routing.PublishTracing;
 import io.relais.broker.routing.Route;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.MessageTrace;
+import io.relais.broker.trace.TracedPublish;
 import io.relais.protocol.ReasonCode;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
@@ -95,6 +96,13 @@ final class PublishObserver {
   void onDenied(Delivery message, Route route, int packetId) {
     tracing.denied(session, message, route, packetId);
     show(route.topic(), ReasonCode.NOT_AUTHORIZED, () -> PublishTracing.why(session, message));
+  }
+
+  /// @param route null if the topic is unknown
+  void onTooLarge(TracedPublish publish, @Nullable Route route, String why) {
+    tracing.tooLarge(session, publish, route, why);
+    traffic.allowRefusal(); // it ends the connection, so it matters more than an earlier refusal
+    onRefused(publish.topic(), ReasonCode.PACKET_TOO_LARGE, why);
   }
 
   void onRefused(String topic, ReasonCode reason, String why) {

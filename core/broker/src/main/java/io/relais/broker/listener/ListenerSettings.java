@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param anyPath whether WebSocket is accepted on all paths
 /// @param handshakeTimeout replaces the connect timeout from the answer to a ClientHello on
 /// @param tlsRecordBytes the size up to which packets are combined in one TLS record
+/// @param hasOwnPayloadLimit whether `maximumPacketBytes` comes from a setting of this listener
 public record ListenerSettings(
     String name,
     Transport transport,
@@ -48,7 +49,8 @@ public record ListenerSettings(
     Reach reach,
     Duration handshakeTimeout,
     ProxyTls proxyTls,
-    int tlsRecordBytes) {
+    int tlsRecordBytes,
+    boolean hasOwnPayloadLimit) {
 
   /// The name of the listener that the bridges of this node connect to.
   public static final String OF_BRIDGES = "(bridges)";
@@ -150,7 +152,8 @@ public record ListenerSettings(
         reach,
         handshakeTimeout,
         proxyTls,
-        TlsRecords.BYTES_DEFAULT);
+        TlsRecords.BYTES_DEFAULT,
+        false);
   }
 
   /// As in release 1.0.0.
@@ -303,7 +306,8 @@ public record ListenerSettings(
             before.reach,
             handshakeTimeout,
             before.proxyTls,
-            tlsRecordBytes));
+            tlsRecordBytes,
+            hasOwnPayloadLimit));
   }
 
   private static void check(boolean right, String name, String sentence) {

@@ -1,5 +1,7 @@
 package io.relais.broker.listener;
 
+import io.relais.broker.count.Counter;
+import io.relais.broker.count.Drop;
 import io.relais.protocol.ReasonCode;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -24,7 +26,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: any thread. `relais-refusals` writes the lines, because a terminal can block. Limits:
 /// [#LINES_MAX] lines a minute for each kind of failure, so that a frequent kind hides no other.
-/// Each address and reason gets one. If the log is stuck, further lines are dropped.
+/// Each address and reason gets one, and each client with a packet that is too large. If the log is
+/// stuck, further lines are dropped.
 public final class RefusalLog {
   static final int LINES_MAX = 20;
 
@@ -100,7 +103,30 @@ public final class RefusalLog {
           peer.listener().name(),
           clientId,
           text(reason, why),
-          adviceWhileConnected(reason));
+          adviceWhileConnected(reason),
+          reason == ReasonCode.PACKET_TOO_LARGE);
+    }
+  }
+
+  /// Logs a message that exceeds its subscriber's Maximum Packet Size, because neither the
+  /// publisher nor the subscriber gets an error. Ignores other drops.
+  public void onDropped(Drop drop) {
+    String clientId = drop.clientId();
+    if (!on || drop.reason() != Counter.DROPPED_TOO_LARGE || clientId == null) {
+      return;
+    }
+    String advice = "Raise the Maximum Packet Size in the client.";
+    String who = printable(clientId, CLIENT_ID_CHARS_MAX);
+    int count = count(advice, who);
+    if (count > LINES_MAX) {
+      write(
+          "More messages were too large for their subscribers. The log shows only %d of this kind per minute."
+              .formatted(LINES_MAX));
+    } else if (count > 0) {
+      write(
+          "A message of %d bytes on '%s' was not sent to '%s': it is larger than the client accepts. %s"
+              .formatted(
+                  drop.payloadBytes(), printable(drop.topic(), REASON_CHARS_MAX), who, advice));
     }
   }
 
@@ -110,8 +136,7 @@ public final class RefusalLog {
 
   private static String adviceWhileConnected(ReasonCode reason) {
     return switch (reason) {
-      case PACKET_TOO_LARGE ->
-          "To accept it, raise limits.payload-bytes or the listener's payload-bytes.";
+      case PACKET_TOO_LARGE -> "To accept it, raise that setting.";
       case QOS_NOT_SUPPORTED -> "Lower its QoS, or raise mqtt.max-qos.";
       case RECEIVE_MAXIMUM_EXCEEDED ->
           "Make the client wait for acknowledgements, or raise limits.receive-maximum.";
@@ -155,27 +180,29 @@ public final class RefusalLog {
       @Nullable String clientId,
       String why,
       String advice) {
-    log("Refused", from, listener, clientId, why, advice);
+    log("Refused", from, listener, clientId, why, advice, false);
   }
 
+  /// @param isPerClient whether clients that share an address get separate lines
   private void log(
       String what,
       @Nullable SocketAddress from,
       String listener,
       @Nullable String clientId,
       String why,
-      String advice) {
+      String advice,
+      boolean isPerClient) {
     String host =
         from instanceof InetSocketAddress internet ? internet.getHostString() : "this machine";
     String reason = printable(why, REASON_CHARS_MAX);
-    int count = count(advice, host + " " + reason);
+    String who =
+        clientId == null ? "a client" : "'" + printable(clientId, CLIENT_ID_CHARS_MAX) + "'";
+    int count = count(advice, host + " " + (isPerClient ? who : reason));
     if (count > LINES_MAX) {
       write(
           "More clients were %s: %s. The log shows only %d of this kind per minute."
               .formatted(what.toLowerCase(Locale.ROOT), reason, LINES_MAX));
     } else if (count > 0) {
-      String who =
-          clientId == null ? "a client" : "'" + printable(clientId, CLIENT_ID_CHARS_MAX) + "'";
       write("%s %s from %s on %s: %s. %s".formatted(what, who, host, listener, reason, advice));
     }
   }

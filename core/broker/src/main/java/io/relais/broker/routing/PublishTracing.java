@@ -8,6 +8,7 @@ import io.relais.broker.loop.Loop;
 import io.relais.broker.trace.MessageTrace;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.TracedPublish;
+import io.relais.broker.trace.Watch;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
 import io.relais.storage.Outcome;
@@ -127,6 +128,19 @@ public final class PublishTracing {
       MessageTrace trace = traces.refused(publish(message, packetId), route.watches());
       trace.by(session.client());
       trace.refused("authorization", MessageTrace.Ending.DENIED, why(session, message));
+    }
+  }
+
+  /// Records a message that exceeds a size limit.
+  ///
+  /// @param route null if the topic is unknown
+  public void tooLarge(
+      SessionStatus session, TracedPublish publish, @Nullable Route route, String why) {
+    Watch[] watches = route == null ? new Watch[0] : route.watches();
+    if (traces.wantsRefused(watches)) {
+      MessageTrace trace = traces.refused(publish, watches);
+      trace.by(session.client());
+      trace.refused("size", MessageTrace.Ending.DENIED, why);
     }
   }
 

@@ -237,6 +237,7 @@ class InboundTest {
             MalformedPacket.class,
             e -> assertThat(e.reason()).isEqualTo(ReasonCode.PACKET_TOO_LARGE));
     assertThat(subscriber.payloads()).containsExactly(largest);
+    assertThat(node.count(Counter.PUBLISH_REFUSED)).isEqualTo(1);
   }
 
   @Test

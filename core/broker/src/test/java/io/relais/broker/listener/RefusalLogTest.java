@@ -2,6 +2,8 @@ package io.relais.broker.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.broker.count.Counter;
+import io.relais.broker.count.Drop;
 import io.relais.protocol.ReasonCode;
 import java.net.InetSocketAddress;
 import java.util.concurrent.BlockingQueue;
@@ -29,6 +31,19 @@ class RefusalLogTest {
     refuse(2, "plug");
 
     assertThat(lines.take()).isEqualTo("Refused 'lamp-0' from 10.0.0.1 on lan: why. Advice.");
+    assertThat(lines.take()).contains("'plug'");
+  }
+
+  @Test
+  void a_subscriber_that_misses_large_messages_gets_one_line_per_minute()
+      throws InterruptedException {
+    log.onDropped(new Drop(1, 0, Counter.DROPPED_EXPIRED, "t", "clock", "p", 0, 1));
+    log.onDropped(new Drop(1, 0, Counter.DROPPED_TOO_LARGE, "t", null, "p", 0, 1));
+    for (String subscriber : new String[] {"lamp", "lamp", "plug"}) {
+      log.onDropped(new Drop(1, 0, Counter.DROPPED_TOO_LARGE, "t", subscriber, "p", 0, 300));
+    }
+
+    assertThat(lines.take()).startsWith("A message of 300 bytes on 't' was not sent to 'lamp'");
     assertThat(lines.take()).contains("'plug'");
   }
 

@@ -1,18 +1,25 @@
 package io.relais.systemtests.api;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.broker.count.Counter;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.EmbeddedRelais;
+import io.relais.testkit.Bytes;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
+import io.relais.testkit.Wire;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
@@ -87,6 +94,62 @@ class DevicesApiTest {
     assertThat(get("explain/messages?outcome=denied").findValuesAsString("topic"))
         .containsExactly("secret/a");
     api.get("/api/v1/explain/messages?outcome=lost").isWrongAt("outcome");
+  }
+
+  @Test
+  void a_message_that_is_too_large_is_counted_and_explained_from_its_first_bytes() {
+    int refused = 0;
+    for (ProtocolVersion version : ProtocolVersion.values()) {
+      for (int qos = 0; qos <= 2; qos++) {
+        String id = "camera-" + ++refused;
+        MqttSocket camera = clients.open(version);
+        camera.connect(id);
+        byte[] packet =
+            Wire.encode(MqttSocket.publishing("picture", "x".repeat(2_000_000), qos, qos), version);
+
+        // Some libraries send the fixed header separately.
+        camera.send(Arrays.copyOf(packet, 4)).send(Arrays.copyOfRange(packet, 4, 100));
+
+        camera.expectRefused(ReasonCode.PACKET_TOO_LARGE);
+        String why = "The payload has 2000000 bytes, the limit is 1048576 (limits.payload-bytes)";
+        assertThat(relais.count(Counter.PUBLISH_REFUSED)).isEqualTo(refused);
+        assertThat(get("devices/" + id).at("/refusedMessage/detail").asString()).isEqualTo(why);
+        String messageId = get("explain/messages?clientId=" + id).at("/items/0/id").asString();
+        assertThat(get("explain/messages/" + messageId).toString())
+            .contains(json("'topic':'picture','qos':" + qos), json("'outcome':'denied'"), why);
+      }
+    }
+  }
+
+  @Test
+  void each_size_limit_names_its_setting() {
+    relais.restart("listeners.0.payload-bytes=1KiB");
+    var own = relais.closing(new Clients(relais));
+    Map<String, byte[]> packets =
+        Map.of(
+            "The payload has 1025 bytes, the limit is 1024 (listeners[].payload-bytes)",
+            Wire.encode(MqttSocket.publishing("t", "x".repeat(1025), 0, 0), MQTT_5),
+            "PUBLISH has 300004 bytes, the limit is 197632 (listeners[].payload-bytes plus 192 KiB)",
+            new Bytes().u8(0x30).variable(300_000).toArray(),
+            "SUBSCRIBE has 300004 bytes, the limit is 197632 (listeners[].payload-bytes plus 192 KiB)",
+            new Bytes().u8(0x82).variable(300_000).toArray());
+
+    packets.forEach(
+        (why, packet) ->
+            assertThat(
+                    own.connected(MQTT_5)
+                        .send(packet)
+                        .expect(Packet.Disconnect.class)
+                        .properties()
+                        .string(Property.REASON_STRING))
+                .isEqualTo(why));
+    own.open(MQTT_5)
+        .send(new Bytes().u8(0x10).variable(300_000).toArray())
+        .send("00 04 4D 51 54 54 05 02 00 00 00 00 01 61")
+        .expectRefused(ReasonCode.PACKET_TOO_LARGE);
+
+    assertThat(relais.count(Counter.PUBLISH_REFUSED)).isEqualTo(2);
+    assertThat(relais.count(Counter.REFUSED_CONNECTS)).isEqualTo(1);
   }
 
   @Test
