@@ -49,9 +49,9 @@ public final class UnprefixedRules {
             && allowed.stream().anyMatch(pattern -> pattern.overlaps(topics))) {
           warnings.put(
               i + 1,
-              ("Access rule %d (deny %s) does not apply to tenants, because rules see their topics"
+              ("Access rule %d of %d (deny %s) does not apply to tenants, because rules see their topics"
                       + " with the mount point. Add the same rule with the filter %s")
-                  .formatted(i + 1, filter, prefix + filter));
+                  .formatted(i + 1, rules.size(), filter, prefix + filter));
         }
       }
     }

@@ -47,7 +47,9 @@ class UnprefixedRulesTest {
       assertThat(warnings).isEmpty();
     } else {
       assertThat(warnings).containsOnlyKeys(1);
-      assertThat(warnings.get(1)).endsWith("with the filter " + missingFilter);
+      assertThat(warnings.get(1))
+          .startsWith("Access rule 1 of 2 (deny ")
+          .endsWith("with the filter " + missingFilter);
     }
   }
 

@@ -51,16 +51,16 @@ final class LimitWatch {
             "limits.queue-messages",
             counts.applyAsLong(Counter.DROPPED_QUEUE_FULL)
                 + counts.applyAsLong(Counter.DROPPED_SLOW_CONSUMER),
-            "a full queue has dropped messages; find its client among the dropped messages, or raise"
-                + " this setting and limits.queue-bytes"),
+            "messages were dropped or refused, because a queue is full; find its client among the"
+                + " dropped messages, or raise this setting and limits.queue-bytes"),
         new LimitCount(
             "limits.store-bytes",
             counts.applyAsLong(Counter.DROPPED_STORE_FULL),
-            "messages were dropped, because the store is full"),
+            "messages were dropped or refused, because the store is full"),
         new LimitCount(
             "limits.disk-reserve-bytes",
             counts.applyAsLong(Counter.DROPPED_DISK_FULL),
-            "messages were dropped, because the disk is nearly full"),
+            "messages were refused, because the disk is nearly full"),
         new LimitCount(
             "not-recorded",
             counts.applyAsLong(Counter.DROPPED_NOT_RECORDED),

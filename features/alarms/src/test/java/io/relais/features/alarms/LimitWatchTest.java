@@ -27,4 +27,12 @@ class LimitWatchTest {
     assertThat(after(1, 1)).isEmpty();
     assertThat(after(1, 2)).hasSize(1);
   }
+
+  @Test
+  void a_limit_that_refuses_publishers_says_so() {
+    assertThat(watch.troubles(LimitWatch.ofKernel(_ -> 1)))
+        .filteredOn(trouble -> trouble.subject().startsWith("limits."))
+        .hasSize(3)
+        .allSatisfy(trouble -> assertThat(trouble.toString()).contains("refused"));
+  }
 }
