@@ -15,8 +15,11 @@ public final class Generation {
   /// Installations that were created by the first release after 1.1.0.
   public static final int AFTER_1_1 = 1;
 
+  /// Installations that were created by the first release after 1.2.0.
+  public static final int AFTER_1_2 = 2;
+
   /// The generation of the installations that this build creates.
-  private static final int NEWEST = AFTER_1_1;
+  private static final int NEWEST = AFTER_1_2;
 
   static final String COLLECTION = "installation";
   private static final String ID = "generation";

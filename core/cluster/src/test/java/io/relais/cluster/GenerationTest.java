@@ -38,6 +38,13 @@ class GenerationTest {
   }
 
   @Test
+  void a_generation_of_a_later_release_has_the_new_default() {
+    write(new Command.PutDocument(Generation.COLLECTION, "generation", true, "99"));
+
+    assertThat(DEFAULT.resolve(null, open())).isEqualTo("new");
+  }
+
+  @Test
   void a_configured_value_wins() {
     assertThat(DEFAULT.resolve("configured", open())).isEqualTo("configured");
   }

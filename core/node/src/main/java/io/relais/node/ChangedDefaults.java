@@ -2,6 +2,7 @@ package io.relais.node;
 
 import io.relais.broker.MaintenanceReasonCodes;
 import io.relais.cluster.ChangedDefault;
+import io.relais.cluster.Generation;
 import io.relais.cluster.Store;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.Origin;
@@ -16,16 +17,21 @@ import org.slf4j.LoggerFactory;
 /// Shows the operator which value of each [ChangedDefault] applies to this installation.
 final class ChangedDefaults {
   private static final Logger LOG = LoggerFactory.getLogger(ChangedDefaults.class);
+  private static final ChangedDefault<Boolean> LOG_REFUSALS =
+      new ChangedDefault<>("log.refusals", Generation.AFTER_1_2, false, true);
   private static final List<ChangedDefault<?>> ALL =
-      List.of(MaintenanceReasonCodes.DEFAULT, Store.SYNC_INTERVAL, TenantsFeature.EVICTION);
+      List.of(
+          MaintenanceReasonCodes.DEFAULT,
+          Store.SYNC_INTERVAL,
+          TenantsFeature.EVICTION,
+          LOG_REFUSALS);
 
   private ChangedDefaults() {}
 
   /// Logs each old default that applies.
   static void logOldValues(Loaded loaded, Store store) {
     for (ChangedDefault<?> changed : ALL) {
-      if (changed.isOldIn(store)
-          && loaded.settings().stream().anyMatch(setting -> applies(changed, setting))) {
+      if (isOld(changed, loaded, store)) {
         LOG.info(
             "{} is {}, because an earlier version created this installation. New installations use {}",
             changed.setting(),
@@ -35,18 +41,31 @@ final class ChangedDefaults {
     }
   }
 
+  /// The value of `log.refusals`. A released record has it as a `boolean`, so the configuration has
+  /// the new default, and only the origin shows whether the operator has set it.
+  static boolean logsRefusals(Loaded loaded, Store store) {
+    return loaded.configuration().log().refusals() && !isOld(LOG_REFUSALS, loaded, store);
+  }
+
+  private static boolean isOld(ChangedDefault<?> changed, Loaded loaded, Store store) {
+    return changed.isOldIn(store)
+        && loaded.settings().stream().anyMatch(setting -> applies(changed, setting, loaded));
+  }
+
   /// The same setting, with the default of this installation if the operator has not set it.
-  static Setting resolve(Setting setting, Store store) {
+  static Setting resolve(Setting setting, Loaded loaded, Store store) {
     for (ChangedDefault<?> changed : ALL) {
-      if (applies(changed, setting)) {
+      if (applies(changed, setting, loaded)) {
         return new Setting(setting.key(), text(changed.resolve(null, store)), setting.origin());
       }
     }
     return setting;
   }
 
-  private static boolean applies(ChangedDefault<?> changed, Setting setting) {
-    return setting.key().equals(changed.setting()) && setting.origin() instanceof Origin.Standard;
+  private static boolean applies(ChangedDefault<?> changed, Setting setting, Loaded loaded) {
+    return setting.key().equals(changed.setting())
+        && setting.origin() instanceof Origin.Standard
+        && !loaded.sources().hasOwnDefault(setting.key());
   }
 
   private static String text(Object value) {

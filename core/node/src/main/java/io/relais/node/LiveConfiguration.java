@@ -121,11 +121,8 @@ final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized List<ConfigurationKey> keys(boolean whole) {
-    Map<String, Setting> before = byKey(start);
-    Map<String, Setting> now = byKey(wanted);
-    Store store = broker.administration().store();
-    before.replaceAll((unused, setting) -> ChangedDefaults.resolve(setting, store));
-    now.replaceAll((unused, setting) -> ChangedDefaults.resolve(setting, store));
+    Map<String, Setting> before = effective(start);
+    Map<String, Setting> now = effective(wanted);
     heldLimits()
         .forEach(
             (key, value) ->
@@ -212,6 +209,14 @@ final class LiveConfiguration implements RunningConfiguration {
     return schema
         .key(key, type -> written(settings.get(type)))
         .orElseThrow(() -> new IllegalStateException("A setting is no key: " + key));
+  }
+
+  /// The settings by key, with the defaults of this installation.
+  private Map<String, Setting> effective(Loaded loaded) {
+    Store store = broker.administration().store();
+    Map<String, Setting> settings = byKey(loaded);
+    settings.replaceAll((unused, setting) -> ChangedDefaults.resolve(setting, loaded, store));
+    return settings;
   }
 
   private static Map<String, Setting> byKey(Loaded loaded) {
@@ -398,8 +403,8 @@ final class LiveConfiguration implements RunningConfiguration {
   }
 
   private List<ConfigurationChange> changes(Loaded from, Loaded to) {
-    Map<String, Setting> before = byKey(from);
-    Map<String, Setting> after = byKey(to);
+    Map<String, Setting> before = effective(from);
+    Map<String, Setting> after = effective(to);
     Set<String> names = new LinkedHashSet<>(after.keySet());
     names.addAll(before.keySet());
     List<ConfigurationChange> changes = new ArrayList<>();
@@ -451,7 +456,7 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     // From here on, nothing can fail.
     prepared.use();
-    broker.change(Settings.broker(to));
+    broker.change(Settings.broker(next, broker.administration().store()));
     Stores.setSyncInterval(broker.administration().store(), to);
     QueuesAndStreams.follow(to, broker.administration());
     node.controls().rules().change(Settings.rules(to), rulesOrigin(next));

@@ -165,7 +165,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
     broker =
         new Broker(
             Settings.node(configuration, options),
-            Settings.broker(configuration),
+            Settings.broker(startup.loaded(), store),
             store,
             Settings.storeLimits(configuration.limits(), isOnDisk(), options.memoryBytes()),
             sources.begin(store.users()),

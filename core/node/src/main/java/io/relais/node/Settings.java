@@ -16,11 +16,13 @@ import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.rewrite.Rewrites;
 import io.relais.broker.trace.TraceLimits;
 import io.relais.broker.view.SlowLimits;
+import io.relais.cluster.Store;
 import io.relais.server.config.Acknowledge;
 import io.relais.server.config.AdminConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.LimitsConfiguration;
 import io.relais.server.config.ListenerConfiguration;
+import io.relais.server.config.Loaded;
 import io.relais.server.config.QueueFull;
 import io.relais.server.config.RewriteConfiguration;
 import io.relais.server.config.RuleConfiguration;
@@ -58,14 +60,15 @@ public final class Settings {
   }
 
   /// The settings that can change while the node runs.
-  static BrokerSettings broker(Configuration configuration) {
+  static BrokerSettings broker(Loaded loaded, Store store) {
+    Configuration configuration = loaded.configuration();
     LimitsConfiguration limits = configuration.limits();
     var flapping = limits.flapping();
     return new BrokerSettings(
         limits,
         configuration.mqtt(),
         new FlappingLimits(flapping.attempts(), flapping.window(), flapping.ban()),
-        configuration.log().refusals(),
+        ChangedDefaults.logsRefusals(loaded, store),
         configuration.log().connections(),
         configuration.authorization().wideFilters() == WideFilters.NARROW);
   }

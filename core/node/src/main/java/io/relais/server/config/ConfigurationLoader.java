@@ -34,7 +34,7 @@ public final class ConfigurationLoader {
           "log.refusals", "true");
 
   private static final Map<String, String> EMBEDDED =
-      Map.of("admin.bind", "127.0.0.1:0", "threads.loops", "1");
+      Map.of("admin.bind", "127.0.0.1:0", "threads.loops", "1", "log.refusals", "false");
 
   private ConfigurationLoader() {}
 
@@ -72,6 +72,11 @@ public final class ConfigurationLoader {
         List<String> set,
         boolean lan) {
       this(file, environment, listen, set, lan, null, false);
+    }
+
+    /// Whether `--lan` or embedding replaces the default of this setting.
+    public boolean hasOwnDefault(String key) {
+      return (lan && LAN.containsKey(key)) || (isEmbedded && EMBEDDED.containsKey(key));
     }
 
     public static Sources none() {

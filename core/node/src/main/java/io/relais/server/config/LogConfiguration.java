@@ -16,9 +16,10 @@ public record LogConfiguration(
         boolean connections,
     @Key(
             value =
-                "Logs a warning with the reason when a client cannot connect or Relais disconnects it."
-                    + " At most 20 warnings of each kind per minute. `--lan` turns this on.",
-            defaultValue = "false")
+                "Logs a warning with the reason when a client cannot connect, is disconnected, or misses a message that is too large for it."
+                    + " At most 20 warnings of each kind per minute. The default is `false` in embedded"
+                    + " brokers, and in installations created by 1.2.0 or earlier unless they use `--lan`.",
+            defaultValue = "true")
         boolean refusals) {
   /// As in release 5b12257.
   public LogConfiguration(LogLevel level) {
@@ -27,6 +28,6 @@ public record LogConfiguration(
         new LogLevelsConfiguration(null, null, null, null, null, null, null, null),
         LogFormat.TEXT,
         false,
-        false);
+        true);
   }
 }

@@ -118,7 +118,7 @@ class ConfigurationLoaderTest {
                 new LogLevelsConfiguration(null, null, null, null, null, null, null, null),
                 LogFormat.TEXT,
                 false,
-                false));
+                true));
     assertThat(loaded.warnings()).isEmpty();
     assertThat(loaded.settings()).allMatch(setting -> setting.origin() instanceof Origin.Standard);
   }
@@ -1030,6 +1030,16 @@ class ConfigurationLoaderTest {
         .containsExactly("tcp://0.0.0.0:1883", "websocket://0.0.0.0:8083/mqtt");
     assertThat(c.admin().bind()).hasToString("0.0.0.0:18083");
     assertThat(c.log().refusals()).isTrue();
+  }
+
+  @Test
+  void lan_and_embedded_brokers_have_their_own_default_for_logging_refusals() {
+    var embedded = new Sources(null, Map.of(), List.of(), List.of(), false, null, true);
+    var lan = new Sources(null, Map.of(), List.of(), List.of(), true);
+
+    assertThat(ConfigurationLoader.load(embedded).configuration().log().refusals()).isFalse();
+    assertThat(List.of(embedded, lan)).allMatch(sources -> sources.hasOwnDefault("log.refusals"));
+    assertThat(Sources.none().hasOwnDefault("log.refusals")).isFalse();
   }
 
   @Test

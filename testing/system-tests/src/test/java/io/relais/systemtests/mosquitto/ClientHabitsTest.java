@@ -262,10 +262,14 @@ class ClientHabitsTest {
 
   @Test
   void a_disconnect_is_logged_with_client_reason_and_key() {
-    try (var relais = RelaisProcess.start("log.refusals=true");
+    try (var relais = RelaisProcess.start();
         var clients = new Clients(relais)) {
       MqttSocket camera = clients.open(MQTT_3_1_1);
       camera.connect("camera");
+      MqttSocket display = clients.open(MQTT_5);
+      display.connect("display", how -> how.property(Property.MAXIMUM_PACKET_SIZE, 100L));
+      display.subscribe("picture", 0);
+      camera.publish("picture", "x".repeat(200), 1);
 
       camera.sendPublish("picture", "x".repeat(1_400_000), 0, 0);
 
@@ -273,14 +277,16 @@ class ClientHabitsTest {
           .untilAsserted(
               () ->
                   assertThat(relais.output())
+                      .containsPattern("200 bytes .* to 'display'.* Maximum Packet Size")
                       .containsPattern(
-                          "Disconnected 'camera' from 127.0.0.1 .* 14000\\d+ bytes; .* limits.payload-bytes"));
+                          "Disconnected 'camera' from 127.0.0.1 .* 1400000 bytes, .*limits.payload-bytes"));
     }
   }
 
   @Test
   void connack_announces_no_packet_size_at_which_clients_fail() {
-    try (var relais = EmbeddedRelais.start("limits.payload-bytes=268435455")) {
+    try (var relais =
+        EmbeddedRelais.start("limits.payload-bytes=256MiB", "listeners.0.payload-bytes=256MiB")) {
       Packet.Connack connack = relais.clients().open(MQTT_5).connect("a");
 
       assertThat(connack.properties().longValue(Property.MAXIMUM_PACKET_SIZE, 0))

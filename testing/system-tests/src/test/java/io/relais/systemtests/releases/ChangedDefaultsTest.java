@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ChangedDefaultsTest {
   private static final String SETTING = "mqtt.maintenance-reason-codes";
   private static final String SYNC_INTERVAL = "mqtt.sync-interval";
+  private static final String REFUSALS = "log.refusals";
   static final String LAST_WITH_OLD_DEFAULT = "f1594ca0";
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -43,6 +44,7 @@ class ChangedDefaultsTest {
       Api api = Api.ready(relais);
       assertThat(shownValue(api)).isEqualTo("never");
       assertThat(shownValue(api, SYNC_INTERVAL)).isEqualTo("10s");
+      assertThat(shownValue(api, REFUSALS)).isEqualTo("true");
       stopWithClient(relais, clients).expectClosed();
     }
   }
@@ -70,6 +72,20 @@ class ChangedDefaultsTest {
     try (EmbeddedRelais relais = start();
         Api api = Api.ready(relais, Api.PASSWORD)) {
       assertThat(shownValue(api, SYNC_INTERVAL)).isEqualTo("5ms");
+      String change = Api.json("{'changes': {'" + SYNC_INTERVAL + "': '1s'}}");
+      assertThat(api.send("PATCH", "/api/v1/configuration", change).is(200).body())
+          .contains(Api.json("'before':'5ms'"));
+    }
+  }
+
+  @Test
+  void a_node_of_1_2_0_keeps_its_own_defaults() throws IOException {
+    new Sample("fb96f5c1", Sample.Kind.NODE).unpack(cluster.home());
+
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      assertThat(shownValue(api, REFUSALS)).isEqualTo("false");
+      assertThat(shownValue(api)).isEqualTo("never");
     }
   }
 
