@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -103,25 +105,48 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   /// Records the members of a configuration that has not come through the API of this node. Does
   /// not wait.
   public void record(Configuration configuration) {
-    var answers = missingRecords(membersIn(configuration)).stream().map(store::submit).toList();
-    if (!answers.isEmpty()) {
-      var unused = answers.getLast().thenAccept(TenantMembers::logIfRefused);
-    }
+    var unused = tryRecord(configuration).thenAccept(TenantMembers::logFailures);
   }
 
-  private static void logIfRefused(Outcome outcome) {
-    if (outcome instanceof Outcome.Refused refused) {
+  /// @return the members that were not recorded, each with the reason
+  CompletableFuture<List<String>> tryRecord(Configuration configuration) {
+    List<CompletableFuture<Optional<String>>> failures = new ArrayList<>();
+    unrecorded(membersIn(configuration))
+        .forEach(
+            (member, tenant) ->
+                failures.add(
+                    store
+                        .submit(recordOf(member, tenant))
+                        .thenApply(TenantMembers::reasonIfRefused)
+                        .exceptionally(error -> Optional.of(String.valueOf(error.getMessage())))
+                        .thenApply(reason -> reason.map(text -> member + " (" + text + ")"))));
+    return CompletableFuture.allOf(failures.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            unused -> failures.stream().flatMap(failure -> failure.join().stream()).toList());
+  }
+
+  private static Optional<String> reasonIfRefused(Outcome outcome) {
+    return outcome instanceof Outcome.Refused refused
+        ? Optional.of(refused.why())
+        : Optional.empty();
+  }
+
+  private static void logFailures(List<String> failures) {
+    if (!failures.isEmpty()) {
       LOG.error(
-          "Not all members of tenants were recorded, so removing their tenant would not lock them out: {}",
-          refused.why());
+          "These members of tenants were not recorded, so removing their tenant would not lock them out: {}",
+          firstOf(failures));
     }
   }
 
-  private List<Command> missingRecords(Map<TenantMember, String> members) {
-    return members.entrySet().stream()
-        .filter(member -> !member.getValue().equals(tenantOf(member.getKey())))
-        .map(member -> entries.change(id(member.getKey()), new Entry(member.getValue())))
-        .toList();
+  private Map<TenantMember, String> unrecorded(Map<TenantMember, String> members) {
+    Map<TenantMember, String> missing = new LinkedHashMap<>(members);
+    missing.entrySet().removeIf(member -> member.getValue().equals(tenantOf(member.getKey())));
+    return missing;
+  }
+
+  private Command recordOf(TenantMember member, String tenant) {
+    return entries.change(id(member), new Entry(tenant));
   }
 
   // ---- changes
@@ -156,7 +181,9 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
           "would lose users, and leave them without a tenant: " + refusal(change.orphans));
     }
     all.putAll(change.unprotected);
-    return new Plan(missingRecords(all), change.warnings());
+    List<Command> records = new ArrayList<>();
+    unrecorded(all).forEach((member, tenant) -> records.add(recordOf(member, tenant)));
+    return new Plan(records, change.warnings());
   }
 
   /// Checks changes of single users, which are stored one by one.

@@ -15,9 +15,11 @@ import io.relais.storage.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -27,6 +29,10 @@ public final class MemoryDocuments implements DocumentStore {
   public boolean leads = true;
   public boolean hasQuorum = true;
   public boolean isFull;
+
+  /// The IDs of documents that do not fit, although others do.
+  public final Set<String> tooLarge = new HashSet<>();
+
   public int format = ClusterFormats.OWN.newest();
 
   /// How far calendar time is ahead of log time.
@@ -111,7 +117,7 @@ public final class MemoryDocuments implements DocumentStore {
     assertThat(hasQuorum).as("a change without a majority would wait").isTrue();
     return CompletableFuture.completedFuture(
         switch (change) {
-          case Command.PutDocument _ when isFull ->
+          case Command.PutDocument put when isFull || tooLarge.contains(put.id()) ->
               new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.STORE_FULL, "it is full");
           case Command.PutDocument put when put.isNew() ->
               new Outcome.Found(

@@ -104,4 +104,14 @@ class TenantMembersTest {
     assertThat(members.tenantOf(TenantMember.user("a/b"))).isNull();
     assertThat(members.tenantOf(TenantMember.group("acme"))).isEqualTo("acme");
   }
+
+  @Test
+  void a_refused_record_is_reported_even_if_later_records_are_stored() {
+    store.tooLarge.add("user/a/b");
+
+    List<String> failures = members.tryRecord(ACME).join();
+
+    assertThat(failures).containsExactly("the user 'a/b' (it is full)");
+    assertThat(members.tenantOf(TenantMember.group("acme"))).isEqualTo("acme");
+  }
 }
