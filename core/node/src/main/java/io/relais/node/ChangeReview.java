@@ -6,6 +6,7 @@ import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.tenant.MissingListeners;
 import io.relais.node.tenant.MountHandover;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.node.tenant.UnprefixedRules;
@@ -74,9 +75,11 @@ record ChangeReview(
   }
 
   private static List<String> ruleWarnings(List<Rule> rules, Configuration configuration) {
-    return configuration.tenants().isEmpty()
-        ? List.of()
-        : List.copyOf(
-            UnprefixedRules.warnings(rules, TenantsFeature.tenants(configuration, false)).values());
+    List<String> warnings = new ArrayList<>(MissingListeners.warnings(rules, configuration));
+    if (!configuration.tenants().isEmpty()) {
+      warnings.addAll(
+          UnprefixedRules.warnings(rules, TenantsFeature.tenants(configuration, false)).values());
+    }
+    return warnings;
   }
 }

@@ -5,12 +5,9 @@ import io.relais.broker.control.Revisions;
 import io.relais.connectors.BridgeRecord;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Trouble;
-import io.relais.server.config.Configuration;
-import io.relais.server.config.StoreKind;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
@@ -33,11 +30,6 @@ public final class Isolation implements Feature {
 
   public static void mark(Path data) throws IOException {
     PrivateFiles.write(data.resolve(DataDirectory.ISOLATED), MEANING + ".\n");
-  }
-
-  static boolean holdsFor(Configuration configuration) {
-    return configuration.store() == StoreKind.DISK
-        && Files.exists(configuration.data().resolve(DataDirectory.ISOLATED));
   }
 
   /// Names what reaches other systems, as far as the documents of a store tell.

@@ -24,6 +24,7 @@ import io.relais.node.secrets.KeyExchange;
 import io.relais.node.secrets.Keyring;
 import io.relais.node.secrets.PeerKeyExchange;
 import io.relais.node.secrets.Secrets;
+import io.relais.node.tenant.MissingListeners;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
@@ -42,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,7 +162,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
     this.startup = startup;
     this.closedAfter = closedAfter;
     Configuration configuration = startup.loaded().configuration();
-    isIsolated = Isolation.holdsFor(configuration);
+    isIsolated = configuration.usesIsolatedCopy();
     AuthenticationSources sources = startup.sources();
     broker =
         new Broker(
@@ -219,8 +221,11 @@ public final class Node implements ListenerStatus, AutoCloseable {
     features.start(Isolation::new, context);
     features.start(unused -> new ClockWatch(context, controls().bans()), context);
     context.metrics(backups::measure);
+    Set<String> tenantsOnly =
+        isIsolated ? MissingListeners.tenantsOnly(startup.loaded(), tenantMembers) : Set.of();
     features.start(
-        unused -> new TenantsFeature(context, tenantMembers, controls().rules()), context);
+        unused -> new TenantsFeature(context, tenantMembers, controls().rules(), tenantsOnly),
+        context);
     features.start(PermissionsFeature::new, context);
     for (FeatureFactory<?> factory : factories) {
       features.start(factory, context);
@@ -301,7 +306,11 @@ public final class Node implements ListenerStatus, AutoCloseable {
         .setInterception(plugins.openInterceptors(configuration.interceptors().byName()));
     var rules =
         AccessRules.begin(
-            administration, Settings.rules(configuration), LiveConfiguration.rulesOrigin(loaded));
+            administration,
+            Settings.rules(configuration),
+            LiveConfiguration.rulesOrigin(loaded),
+            written -> isIsolated ? MissingListeners.restrict(written, configuration) : written);
+    MissingListeners.warnings(rules.rules().rules(), configuration).forEach(LOG::warn);
     var rewrites =
         RewriteRules.begin(
             administration,

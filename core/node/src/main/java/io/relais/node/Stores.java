@@ -51,7 +51,7 @@ final class Stores {
       Consumer<Throwable> failed)
       throws IOException {
     Consensus consensus =
-        configuration.cluster() == null || Isolation.holdsFor(configuration)
+        configuration.cluster() == null || configuration.usesIsolatedCopy()
             ? null
             : plugins.require(
                 Consensus.class, "A cluster needs io.relais:relais-raft on the class path");

@@ -13,6 +13,7 @@ import io.relais.cluster.Generation;
 import io.relais.cluster.Store;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
+import io.relais.node.tenant.MissingListeners;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.Call;
 import io.relais.rest.Pages;
@@ -44,8 +45,20 @@ final class TenantsFeature implements Feature {
   private final AccessControl access;
   private final Store store;
   private final TenantMembers members;
+  private final Set<String> alsoTenantsOnly;
 
-  TenantsFeature(FeatureContext context, TenantMembers members, AccessRules rules) {
+  /// @param alsoTenantsOnly see [MissingListeners#tenantsOnly]
+  TenantsFeature(
+      FeatureContext context,
+      TenantMembers members,
+      AccessRules rules,
+      Set<String> alsoTenantsOnly) {
+    this.alsoTenantsOnly = alsoTenantsOnly;
+    if (!alsoTenantsOnly.isEmpty()) {
+      LOG.warn(
+          "This isolated copy may lack listeners of the original node, so it refuses clients without a tenant on {}. To let them see all tenants, set tenants-only to false, as in --set listeners.0.tenants-only=false",
+          String.join(", ", alsoTenantsOnly));
+    }
     access = context.broker().access();
     store = context.broker().store();
     this.members = members;
@@ -73,15 +86,20 @@ final class TenantsFeature implements Feature {
 
   /// Whether clients get the same tenants in both configurations.
   static boolean areSame(Configuration one, Configuration other) {
-    return settings(one, false, Tenancy.RecordedMembers.NONE)
-        .equals(settings(other, false, Tenancy.RecordedMembers.NONE));
+    return settings(one, false, Tenancy.RecordedMembers.NONE, Set.of())
+        .equals(settings(other, false, Tenancy.RecordedMembers.NONE, Set.of()));
   }
 
   private static Tenancy.Settings settings(
-      Configuration configuration, boolean evicts, Tenancy.RecordedMembers recorded) {
+      Configuration configuration,
+      boolean evicts,
+      Tenancy.RecordedMembers recorded,
+      Set<String> alsoTenantsOnly) {
     return new Tenancy.Settings(
         tenants(configuration, evicts),
-        listeners(configuration, ListenerConfiguration::tenantsOnly),
+        listeners(
+            configuration,
+            listener -> listener.tenantsOnly() || alsoTenantsOnly.contains(listener.name())),
         listeners(configuration, ListenerConfiguration::useUsernameAsClientId),
         recorded);
   }
@@ -106,7 +124,7 @@ final class TenantsFeature implements Feature {
         limits.queueFull() == QueueFull.DROP_OLDEST
             && EVICTION.resolve(limits.tenantEviction(), store)
             && store.format() >= ClusterFormats.FIFTH;
-    Tenancy.Settings wanted = settings(configuration, evicts, members);
+    Tenancy.Settings wanted = settings(configuration, evicts, members, alsoTenantsOnly);
     return wanted.equals(access.tenancy().settings())
         ? CompletableFuture.completedFuture(true)
         : access.setTenancy(wanted);

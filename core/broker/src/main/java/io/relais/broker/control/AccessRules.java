@@ -11,6 +11,7 @@ import io.relais.storage.Command;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The current access rules. They come from the configuration if it contains any, otherwise from
@@ -24,24 +25,38 @@ public final class AccessRules {
   private static final String OF_MESSAGES = "applies to messages, not to connecting; leave it out";
 
   private final Administration broker;
+  private final UnaryOperator<List<io.relais.broker.access.Rule>> restriction;
   private @Nullable String origin;
+  private Rules written;
   private Rules inForce;
 
   /// @param configured null: the configuration contains no rules
   /// @param origin where the configuration contains them
-  private AccessRules(Administration broker, @Nullable Rules configured, @Nullable String origin) {
+  private AccessRules(
+      Administration broker,
+      @Nullable Rules configured,
+      @Nullable String origin,
+      UnaryOperator<List<io.relais.broker.access.Rule>> restriction) {
+    this.restriction = restriction;
     this.broker = broker;
     this.origin = origin;
-    this.inForce = configured == null ? new Rules(stored()) : configured;
+    this.written = configured == null ? new Rules(stored()) : configured;
+    this.inForce = restricted(written);
   }
 
   /// Applies the rules. Call it before a listener opens.
   ///
   /// @param configured the rules of the configuration
   /// @param origin where the configuration contains rules; null: nowhere, so the API may set them
+  /// @param restriction can make the rules stricter for the clients of this node. The API still
+  ///   lists and stores them as they were written
   public static AccessRules begin(
-      Administration broker, Rules configured, @Nullable String origin) {
-    var authorization = new AccessRules(broker, origin == null ? null : configured, origin);
+      Administration broker,
+      Rules configured,
+      @Nullable String origin,
+      UnaryOperator<List<io.relais.broker.access.Rule>> restriction) {
+    var authorization =
+        new AccessRules(broker, origin == null ? null : configured, origin, restriction);
     broker.access().setRules(authorization.inForce);
     broker.documentChanges().follow(SETTINGS, authorization::refresh);
     return authorization;
@@ -49,7 +64,7 @@ public final class AccessRules {
 
   public synchronized void refresh() {
     if (origin == null) {
-      change(inForce, null);
+      change(written, null);
     }
   }
 
@@ -57,10 +72,20 @@ public final class AccessRules {
   public synchronized void change(Rules configured, @Nullable String nowFrom) {
     Rules next = nowFrom == null ? new Rules(stored()) : configured;
     origin = nowFrom;
-    if (!next.rules().equals(inForce.rules())) {
-      inForce = next;
-      broker.access().setRules(next);
+    if (!next.rules().equals(written.rules())) {
+      apply(next);
     }
+  }
+
+  private void apply(Rules next) {
+    written = next;
+    inForce = restricted(next);
+    broker.access().setRules(inForce);
+  }
+
+  private Rules restricted(Rules rules) {
+    List<io.relais.broker.access.Rule> stricter = restriction.apply(rules.rules());
+    return stricter.equals(rules.rules()) ? rules : new Rules(stricter);
   }
 
   private List<io.relais.broker.access.Rule> stored() {
@@ -75,16 +100,14 @@ public final class AccessRules {
   }
 
   public synchronized List<Rule> inForce() {
-    return inForce.rules().stream().map(AccessRules::toApi).toList();
+    return written.rules().stream().map(AccessRules::toApi).toList();
   }
 
   /// @throws Failure with the field that is wrong, or the place where the configuration contains
   ///   rules
   public synchronized void set(List<Rule> wanted) {
     BrokerAnswers.found(broker.submit(setting(wanted)));
-    var rules = new Rules(parse(wanted));
-    inForce = rules;
-    broker.access().setRules(rules);
+    apply(new Rules(parse(wanted)));
   }
 
   /// Checks rules for a caller that submits the command, and then calls [#refresh].

@@ -42,6 +42,11 @@ public final class Tenancy {
     /// The name of the member's last tenant, or null. Called on loops, so it must not block.
     @Nullable String tenantOf(TenantMember member);
 
+    /// True only if [#tenantOf] is null for every member.
+    default boolean isEmpty() {
+      return false;
+    }
+
     /// Whether there is a user or a group among them.
     default boolean includeLogins() {
       return false;
@@ -177,6 +182,9 @@ public final class Tenancy {
   /// A client that has lost its tenant must get neither all topics, nor those of the tenant whose
   /// listener it uses.
   private @Nullable Refused refusalOfFormerMember(Client client, @Nullable Tenant tenant) {
+    if (settings.recorded.isEmpty()) {
+      return null;
+    }
     Set<String> groups = client.groups();
     String username = client.username();
     if (tenant != null

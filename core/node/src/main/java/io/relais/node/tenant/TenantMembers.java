@@ -84,6 +84,20 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
         .anyMatch(prefix -> requireNonNullElse(ids.ceiling(prefix), "").startsWith(prefix));
   }
 
+  @Override
+  public boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  /// The names of the recorded listeners.
+  List<String> listeners() {
+    String prefix = id(TenantMember.listener(""));
+    return entries.ids().tailSet(prefix).stream()
+        .takeWhile(id -> id.startsWith(prefix))
+        .map(id -> id.substring(prefix.length()))
+        .toList();
+  }
+
   private static String id(TenantMember member) {
     return member.kind().label() + "/" + member.name();
   }

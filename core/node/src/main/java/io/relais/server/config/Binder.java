@@ -475,7 +475,7 @@ final class Binder {
         values);
   }
 
-  private Origin origin(String key, Value.Table table) {
+  Origin origin(String key, Value.Table table) {
     Origin own = origins.get(key);
     return own == null ? table.origin() : own;
   }

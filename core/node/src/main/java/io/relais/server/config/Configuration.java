@@ -7,6 +7,8 @@ import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Units;
 import io.relais.spi.Violations;
+import io.relais.storage.DataDirectory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -329,8 +331,8 @@ public record Configuration(
     if (cluster != null) {
       checkPayloads(cluster, limits, listeners, violations);
     }
-    checkNames(listeners, authorization, violations);
-    TenantConfiguration.checkAll(tenants, listeners, violations);
+    checkNames(listeners, violations);
+    TenantConfiguration.checkAll(tenants, violations);
     checkUserSources(listeners, authentication, violations);
     checkWebhooks(webhooks, mqtt, tenants, violations);
     checkAcme(acme, store, listeners, admin, violations);
@@ -454,6 +456,11 @@ public record Configuration(
         null);
   }
 
+  /// Whether the data directory was restored with `--isolated`. Reads the disk.
+  public boolean usesIsolatedCopy() {
+    return store == StoreKind.DISK && Files.exists(data.resolve(DataDirectory.ISOLATED));
+  }
+
   Optional<String> warning() {
     boolean isUsed =
         admin.tls() != null && admin.tls().acme()
@@ -470,11 +477,7 @@ public record Configuration(
         + (listener.bindInterface() == null ? "" : "%" + listener.bindInterface());
   }
 
-  /// A rule with a misspelled listener would deny nothing.
-  private static void checkNames(
-      List<ListenerConfiguration> listeners,
-      AuthorizationConfiguration authorization,
-      Violations violations) {
+  private static void checkNames(List<ListenerConfiguration> listeners, Violations violations) {
     Map<String, ListenerConfiguration> byName = new TreeMap<>();
     for (int i = 0; i < listeners.size(); i++) {
       ListenerConfiguration one = listeners.get(i);
@@ -488,14 +491,6 @@ public record Configuration(
           "listeners." + i + ".name",
           "is '%s', which another listener already uses; give each listener a unique name"
               .formatted(one.name()));
-    }
-    for (int i = 0; i < authorization.rules().size(); i++) {
-      String name = authorization.rules().get(i).listener();
-      if (name != null && !byName.containsKey(name)) {
-        violations.add(
-            "authorization.rules." + i + ".listener",
-            "is '%s'; the listeners are %s".formatted(name, String.join(", ", byName.keySet())));
-      }
     }
   }
 

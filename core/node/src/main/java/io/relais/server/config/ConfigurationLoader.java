@@ -2,6 +2,7 @@ package io.relais.server.config;
 
 import io.relais.formats.SavedText;
 import io.relais.node.extension.Plugins;
+import io.relais.spi.InvalidSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -200,7 +201,18 @@ public final class ConfigurationLoader {
 
     DiskDefaults.addTo(overlay);
     List<Setting> settings = new ArrayList<>();
-    Object configuration = new Binder(schema.root, problems, needsFiles).bind(table, settings);
+    var binder = new Binder(schema.root, problems, needsFiles);
+    Object configuration = binder.bind(table, settings);
+    if (configuration instanceof Configuration bound) {
+      for (InvalidSettings.Violation unknown : ListenerReferences.unknownIn(bound)) {
+        String message = unknown.key() + " " + unknown.message();
+        if (bound.usesIsolatedCopy()) {
+          warnings.add(message + ". Only an isolated copy runs without that listener");
+        } else {
+          problems.add(new Problem(binder.origin(unknown.key(), table), message));
+        }
+      }
+    }
     if (configuration == null || !problems.isEmpty()) {
       problems.sort(Comparator.comparing(Problem::origin, ConfigurationLoader::compare));
       throw new InvalidConfiguration(problems);

@@ -1,6 +1,7 @@
 package io.relais.server.config;
 
 import io.relais.node.extension.Plugins;
+import io.relais.spi.Violations;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,13 @@ public record Loaded(
   public Loaded {
     settings = List.copyOf(settings);
     warnings = List.copyOf(warnings);
+    // The loader has checked what it read, but a program can make its own configuration.
+    if (files == null && !configuration.usesIsolatedCopy()) {
+      var violations = new Violations();
+      ListenerReferences.unknownIn(configuration)
+          .forEach(unknown -> violations.add(unknown.key(), unknown.message()));
+      violations.throwIfAny();
+    }
   }
 
   /// As in release 1.1.0.

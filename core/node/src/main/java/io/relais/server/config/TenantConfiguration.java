@@ -87,13 +87,8 @@ public record TenantConfiguration(
         evicts);
   }
 
-  /// A misspelled listener would let its clients see all tenants.
-  static void checkAll(
-      Map<String, TenantConfiguration> all,
-      List<ListenerConfiguration> listeners,
-      Violations violations) {
+  static void checkAll(Map<String, TenantConfiguration> all, Violations violations) {
     violations.entries("tenants", all.size(), TENANTS_MAX);
-    List<String> known = listeners.stream().map(ListenerConfiguration::name).toList();
     Map<List<String>, String> owners = new HashMap<>();
     TenantSettings before = null;
     for (TenantSettings one :
@@ -107,12 +102,6 @@ public record TenantConfiguration(
             key + "mount-point",
             "is '%s', which the tenant %s would see within '%s'; choose another"
                 .formatted(one.mount().prefix(), before.name(), before.mount().prefix()));
-      }
-      for (String name : one.listeners()) {
-        violations.require(
-            known.contains(name),
-            key + "listeners",
-            "has '%s'; the listeners are %s".formatted(name, String.join(", ", known)));
       }
       Map.of("listeners", one.listeners(), "users", one.users(), "groups", one.groups())
           .forEach(

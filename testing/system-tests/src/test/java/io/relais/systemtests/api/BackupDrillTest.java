@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.count.Counter;
+import io.relais.protocol.Packet;
+import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Commands;
 import io.relais.testkit.MqttSocket;
@@ -68,10 +70,6 @@ class BackupDrillTest {
 
   @Test
   void the_drill_of_the_manual_takes_nothing_from_a_live_bridge() throws IOException {
-    String drill =
-        Files.readString(Commands.inRepository("docs/backup-and-upgrade.md"))
-            .split("## Try a backup", -1)[1]
-            .split("```(sh)?", -1)[1];
     var service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     try (service;
         var other = EmbeddedRelais.start();
@@ -87,14 +85,7 @@ class BackupDrillTest {
       assertThat(subscriber.receive().topic()).isEqualTo("in/first");
       long connections = other.count(Counter.CONNECTIONS_ACCEPTED);
 
-      assertThat(
-              Script.run(
-                  folder,
-                  node,
-                  api,
-                  "relais store backup relais.backup"
-                      + drill.substring(0, drill.indexOf("relais start"))))
-          .contains("bridges.up", "isolated");
+      assertThat(restoreAsInTheManual(node, api)).contains("bridges.up", "isolated");
       String url = "http://127.0.0.1:" + service.getLocalPort();
       try (var copy =
           start(
@@ -121,5 +112,81 @@ class BackupDrillTest {
         assertThat(other.count(Counter.CONNECTIONS_ACCEPTED)).isEqualTo(connections);
       }
     }
+  }
+
+  @Test
+  void the_drill_starts_without_the_listeners_of_the_original_and_allows_no_more()
+      throws IOException {
+    try (var node = start("real", "listeners.0.name=devices", "listeners.1.name=backend");
+        Api api = Api.ready(node)) {
+      String declaration =
+          """
+          {'configuration': {'tenants': {'acme': {'listeners': ['devices']}, 'globex': {'users': ['gus']}}},
+           'users': {'gus': {'password': 'a password of gus'}, 'ann': {'password': 'a password of ann'}},
+           'access-rules': [
+             {'effect': 'deny', 'action': 'all', 'filter': '+/firmware', 'listener': 'devices'},
+             {'effect': 'allow', 'action': 'all', 'filter': '+/admin', 'listener': 'backend'},
+             {'effect': 'deny', 'action': 'all', 'filter': '+/admin'},
+             {'effect': 'allow', 'action': 'all', 'filter': '#'}]}
+          """;
+      api.put("/api/v1/declaration", Api.json(declaration)).is(200);
+      assertThat(
+              api.put(
+                      "/api/v1/declaration",
+                      Api.json(declaration.replace("['devices']", "['devicse']")))
+                  .is(400)
+                  .body())
+          .contains("has 'devicse'; the listeners are devices, backend");
+      assertThat(
+              api.put(
+                      "/api/v1/declaration?dryRun=true",
+                      Api.json(declaration.replace("'backend'", "'bakcend'")))
+                  .is(200)
+                  .body())
+          .contains("Access rule 2 names the listener 'bakcend'");
+      node.clients().connected(MQTT_5).publishRetained("status", "of acme", 1);
+      restoreAsInTheManual(node, api);
+    }
+
+    try (var copy = start("drill")) {
+      copy.clients()
+          .open(MQTT_5)
+          .sendConnect("a", how -> how.username("ann").password("a password of ann"))
+          .expectRefused(ReasonCode.NOT_AUTHORIZED);
+      copy.clients()
+          .open(MQTT_5)
+          .sendConnect("b", how -> how)
+          .expectRefused(ReasonCode.NOT_AUTHORIZED);
+      assertThat(Stream.of("status", "firmware", "admin"))
+          .filteredOn(topic -> mayPublish(copy, "gus", topic))
+          .containsExactly("status");
+    }
+    try (var copy = start("drill", "listeners.0.name=devices")) {
+      MqttSocket device = copy.clients().connected(MQTT_5).subscribe("status", 1);
+      assertThat(MqttSocket.text(device.receive())).isEqualTo("of acme");
+    }
+    Files.delete(folder.resolve("drill/isolated"));
+    assertThatThrownBy(() -> start("drill"))
+        .hasMessageContaining("has 'devices'; the listeners are");
+  }
+
+  private static boolean mayPublish(EmbeddedRelais node, String user, String topic) {
+    MqttSocket client =
+        node.clients()
+            .connected(MQTT_5, how -> how.username(user).password("a password of " + user));
+    return !client.sendPublish(topic, "x", 1, 1).expect(Packet.Puback.class).reason().isError();
+  }
+
+  /// Runs the manual's commands up to the start of the copy.
+  private String restoreAsInTheManual(EmbeddedRelais node, Api api) throws IOException {
+    String drill =
+        Files.readString(Commands.inRepository("docs/backup-and-upgrade.md"))
+            .split("## Try a backup", -1)[1]
+            .split("```(sh)?", -1)[1];
+    return Script.run(
+        folder,
+        node,
+        api,
+        "relais store backup relais.backup" + drill.substring(0, drill.indexOf("relais start")));
   }
 }
