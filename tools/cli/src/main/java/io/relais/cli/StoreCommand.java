@@ -118,6 +118,16 @@ final class StoreCommand implements Runnable {
   }
 
   static void print(StoreFiles.Checked checked, PrintWriter out) {
+    print(checked, history(checked), null, out);
+  }
+
+  private static String history(StoreFiles.Checked checked) {
+    return checked.history().name().toLowerCase(Locale.ROOT);
+  }
+
+  /// The last line is the result. It is `OK` only if there is no damage and no warning.
+  private static void print(
+      StoreFiles.Checked checked, String history, @Nullable String warning, PrintWriter out) {
     numbers(checked.contents())
         .forEach(
             (name, number) -> {
@@ -127,6 +137,7 @@ final class StoreCommand implements Runnable {
               label = label.equals("wall") ? "last write" : label;
               out.printf("%-18s %s%n", label, isTime ? time(number) : number);
             });
+    out.printf("%-18s %s%n", "history", history);
     for (StoreFiles.Damage damage : checked.damages()) {
       out.println("damaged: " + Printable.line(damage.where() + ": " + damage.what()));
     }
@@ -134,7 +145,18 @@ final class StoreCommand implements Runnable {
     if (more > 0) {
       out.println("and " + more + " more");
     }
-    out.println(checked.isSound() ? "OK" : "DAMAGED in %d places".formatted(checked.damageCount()));
+    boolean skipsHistory = checked.history() == StoreFiles.HistoryCheck.SKIPPED;
+    if (skipsHistory) {
+      out.println("WARNING: the history was not checked, because this installation cannot read it");
+    }
+    if (warning != null) {
+      out.println("WARNING: " + warning);
+    }
+    if (!checked.isSound()) {
+      out.println("DAMAGED in %d places".formatted(checked.damageCount()));
+    } else if (warning == null && !skipsHistory) {
+      out.println("OK");
+    }
   }
 
   private static String time(long millis) {
@@ -147,6 +169,7 @@ final class StoreCommand implements Runnable {
       to.writeStartObject();
       to.writeBooleanProperty("sound", checked.isSound());
       numbers(checked.contents()).forEach(to::writeNumberProperty);
+      to.writeStringProperty("history", history(checked));
       to.writeNumberProperty("damageCount", checked.damageCount());
       to.writeArrayPropertyStart("damages");
       for (StoreFiles.Damage damage : checked.damages()) {
@@ -193,8 +216,6 @@ final class StoreCommand implements Runnable {
     StoreFiles.Checked checked = restored.checked();
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "%-18s %s%n", "history", StoreFiles.hasHistory(into) ? "restored" : "not in this backup");
-    out.printf(
         "%-18s %s%n", "secrets", restored.hasAllKeys() ? "restored" : "encryption key is missing");
     if (!restored.hasAllKeys()) {
       out.printf(
@@ -208,7 +229,13 @@ final class StoreCommand implements Runnable {
     if (checked.isSound()) {
       printOutgoing(into, isIsolated, out);
     }
-    print(checked, out);
+    print(
+        checked,
+        checked.history() == StoreFiles.HistoryCheck.NONE ? "not in this backup" : "restored",
+        restored.hasAllKeys()
+            ? null
+            : "the encryption key is missing, so the stored secrets cannot be read. Everything else was restored; see 'secrets' above",
+        out);
     out.flush();
     if (!restored.hasAllKeys() && (keyFile != null || given != null)) {
       throw new IOException(
@@ -282,7 +309,14 @@ final class StoreCommand implements Runnable {
         restored.hasAllKeys()
             ? "complete"
             : "not checked; a restore needs the encryption key or passphrase");
-    print(restored.checked(), out);
+    print(
+        restored.checked(),
+        history(restored.checked()),
+        restored.hasAllKeys()
+            ? null
+            : "a restore needs the encryption key for the stored secrets. To check that you have it, add "
+                + (restored.hasPassphrase() ? "--passphrase-file" : "--key-file"),
+        out);
     out.flush();
     return restored.checked().isSound() ? 0 : Failures.FAILED;
   }
@@ -380,6 +414,11 @@ final class StoreCommand implements Runnable {
           held.retainedMessages(),
           held.delayedMessages(),
           held.users());
+      if (StoreFiles.lacksSecretKey(path)) {
+        out.println(
+            "WARNING: an export does not contain the encryption key for the stored secrets. Copy secret.key"
+                + " into the data directory, or start the node with secrets.key or secrets.key-file");
+      }
       out.flush();
     }
   }

@@ -89,10 +89,11 @@ class StoreCommandTest {
         .contains("position           9" + System.lineSeparator())
         .contains("log time           1970-01-01T00:00:01Z")
         .contains("queued messages    3")
+        .contains("history            none")
         .endsWith("OK" + System.lineSeparator());
     assertThat(json.out())
         .startsWith("{\"sound\":true,\"format\":8,\"position\":9,")
-        .contains("\"users\":1")
+        .contains("\"users\":1", "\"history\":\"none\"")
         .contains("\"damageCount\":0,\"damages\":[]}");
   }
 

@@ -95,6 +95,11 @@ public final class Keyring {
     return key == null ? value : key.decrypt(value);
   }
 
+  /// Whether a store encrypts its secrets with a key that is neither here nor in that store.
+  public boolean lacksKeyOf(Function<String, NavigableMap<String, String>> collections) {
+    return CurrentKey.in(collections).isMissingIn(this);
+  }
+
   @Nullable EncryptionKey get(@Nullable String id) {
     return id == null ? null : byId.get(id);
   }

@@ -63,9 +63,18 @@ public final class StoreFiles {
       long messageBytes,
       long diskBytes) {}
 
+  /// Whether a check has covered the history.
+  public enum HistoryCheck {
+    NONE,
+    CHECKED,
+    /// The slim archive has no history, and so cannot read one.
+    SKIPPED
+  }
+
   /// @param damages those of the history, and the first [StoreCheck#DAMAGES_MAX] of the store
   /// @param damageCount of all
-  public record Checked(Contents contents, List<Damage> damages, int damageCount) {
+  public record Checked(
+      Contents contents, HistoryCheck history, List<Damage> damages, int damageCount) {
     public boolean isSound() {
       return damageCount == 0;
     }
@@ -77,28 +86,33 @@ public final class StoreFiles {
   public static Checked check(Path path) throws IOException {
     try (var held = DataDirectory.openExisting(path, new RocksEngine())) {
       StoreCheck.Report report = StoreCheck.check(held);
-      List<Damage> damages = new ArrayList<>(checkHistory(path));
+      List<Damage> damages = new ArrayList<>();
+      HistoryCheck history = checkHistory(path, damages);
       int ofHistory = damages.size();
       report.damages().forEach(one -> damages.add(new Damage(one.where(), one.what())));
-      return new Checked(contents(report), damages, ofHistory + report.damageCount());
+      return new Checked(contents(report), history, damages, ofHistory + report.damageCount());
     }
   }
 
-  /// The slim archive has no history, and so cannot read one.
-  private static List<Damage> checkHistory(Path path) throws IOException {
-    History.Settings history =
-        hasHistory(path)
-            ? ConfigurationLoader.load(ConfigurationLoader.Sources.none())
-                .configuration()
-                .telemetry()
-                .history()
-            : null;
-    if (history == null) {
-      return List.of();
+  private static HistoryCheck checkHistory(Path path, List<Damage> damages) throws IOException {
+    if (!Files.isDirectory(path.resolve(DataDirectory.HISTORY))) {
+      return HistoryCheck.NONE;
     }
-    return history.check(path.resolve(DataDirectory.HISTORY)).stream()
-        .map(damage -> new Damage(DataDirectory.HISTORY + "/" + damage.subject(), damage.message()))
-        .toList();
+    History.Settings history =
+        ConfigurationLoader.load(ConfigurationLoader.Sources.none())
+            .configuration()
+            .telemetry()
+            .history();
+    if (history == null) {
+      return HistoryCheck.SKIPPED;
+    }
+    history
+        .check(path.resolve(DataDirectory.HISTORY))
+        .forEach(
+            damage ->
+                damages.add(
+                    new Damage(DataDirectory.HISTORY + "/" + damage.subject(), damage.message())));
+    return HistoryCheck.CHECKED;
   }
 
   private static Contents contents(StoreCheck.Report report) {
@@ -273,7 +287,12 @@ public final class StoreFiles {
     return new IOException("%s: %s; nothing was imported".formatted(where, why));
   }
 
-  public static boolean hasHistory(Path path) {
-    return Files.isDirectory(path.resolve(DataDirectory.HISTORY));
+  /// Whether secrets in the store are encrypted with a key that the directory does not contain.
+  public static boolean lacksSecretKey(Path path) throws IOException {
+    try (var held = DataDirectory.openExisting(path, new RocksEngine());
+        Tables tables = held.openTablesToRead(CACHE_BYTES)) {
+      return Keyring.open(SecretsConfiguration.DEFAULT, path)
+          .lacksKeyOf(collection -> Documents.kept(tables, collection));
+    }
   }
 }

@@ -158,7 +158,34 @@ class SecretsTest {
         .doesNotContain("right-token", "planted", "private-path", key("data"));
 
     try (var program = new WarmProgram(folder, Map.of(), null)) {
-      assertThat(restore(program, plain, "without").output())
+      WarmProgram.Ended without = restore(program, plain, "without");
+      assertThat(without.code()).isZero();
+      WarmProgram.Ended verified =
+          program.run(List.of("store", "verify", plain.toString()), Duration.ofMinutes(2));
+      assertThat(verified.code()).isZero();
+      Path export = folder.resolve("export");
+      try (var to = Files.newBufferedWriter(export)) {
+        StoreFiles.export(folder.resolve("without"), to, "test");
+      }
+      WarmProgram.Ended imported =
+          program.run(
+              List.of(
+                  "store",
+                  "import",
+                  folder.resolve("imported").toString(),
+                  "-i",
+                  export.toString()),
+              Duration.ofMinutes(2));
+      assertThat(imported.code()).isZero();
+      assertThat(List.of(without.output(), verified.output(), imported.output()))
+          .allSatisfy(
+              output -> {
+                assertThat(output.lines()).doesNotContain("OK");
+                assertThat(output.lines().toList().getLast())
+                    .startsWith("WARNING")
+                    .contains("encryption key");
+              });
+      assertThat(without.output())
           .contains(
               "channel phone",
               "telemetry.sinks.db.token",

@@ -40,10 +40,8 @@ public final class BackupCommand implements Callable<Integer> {
     String given = passphrase.read();
     return options.run(
         api -> {
-          warnAboutSecrets(api, given != null);
-          if (api.isCluster()) {
-            warnUnlessReady(api);
-          }
+          StoredSecrets secrets = api.storedSecrets();
+          boolean mayBeBehind = api.isCluster() && !isReady(api);
           FileArguments.write(
               file,
               out -> {
@@ -56,11 +54,15 @@ public final class BackupCommand implements Callable<Integer> {
                 ending.require();
               });
           options.printFileSize(file);
+          warnAboutSecrets(secrets, given != null);
+          if (mayBeBehind) {
+            options.warn(
+                "this node does not report that it is ready, so its data may be behind the rest of the cluster");
+          }
         });
   }
 
-  private void warnAboutSecrets(ApiClient api, boolean hasPassphrase) throws IOException {
-    StoredSecrets secrets = api.storedSecrets();
+  private void warnAboutSecrets(StoredSecrets secrets, boolean hasPassphrase) {
     if (secrets.any() && secrets.keyInBackups()) {
       options.warn(StoredSecrets.READABLE);
     } else if (secrets.any() && !hasPassphrase) {
@@ -71,12 +73,12 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private void warnUnlessReady(ApiClient api) throws IOException {
+  private static boolean isReady(ApiClient api) throws IOException {
     try {
       api.downloadTo("GET", "/health/ready", null, OutputStream.nullOutputStream());
-    } catch (ApiFailure e) {
-      options.warn(
-          "this node does not report that it is ready, so its data may be behind the rest of the cluster");
+      return true;
+    } catch (ApiFailure notReady) {
+      return false;
     }
   }
 }
