@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,34 +67,32 @@ public final class DataDirectory implements AutoCloseable {
   /// The last known IP addresses of the members of a cluster.
   public static final String ADDRESSES = "addresses";
 
-  private static final Set<String> OURS =
-      Set.of(
+  /// The names of the node's own files, as regular expressions.
+  private static final List<String> OURS =
+      List.of(
           LOCK,
-          LOST_AND_FOUND,
-          "format",
-          "format.new",
+          Pattern.quote(LOST_AND_FOUND),
+          "format(\\.new)?",
           "state",
-          Migration.COPY,
+          Pattern.quote(Migration.COPY),
           BACKUP,
+          "app-backup\\.(request|new|zip)",
           "traces",
           HISTORY,
           "admin-password",
-          ACME,
-          SECRET_KEY,
+          ".+\\.password-reset",
+          "password-refused",
+          Pattern.quote(ACME),
+          Pattern.quote(SECRET_KEY),
           ISOLATED,
           "log",
-          "checkpoints",
-          "checkpoints.sent",
-          "checkpoint.new",
+          "checkpoints(\\.sent)?",
+          "checkpoint\\.new",
+          "cluster-[0-9a-f-]{36}",
           BEFORE_REPAIR,
           ADDRESSES,
-          "recovery",
-          "recovery.new",
-          "password-refused");
-
-  /// The node's own files whose names vary.
-  private static final String OURS_PATTERN =
-      ".+\\.password-reset|app-backup\\.(request|new|zip)|before-recovery-.+|cluster-[0-9a-f-]{36}";
+          "recovery(\\.new)?",
+          "before-recovery-.+");
 
   private final Path path;
   private final TableEngine engine;
@@ -253,7 +252,7 @@ public final class DataDirectory implements AutoCloseable {
         isOurs =
             files
                 .map(file -> file.getFileName().toString())
-                .allMatch(name -> OURS.contains(name) || name.matches(OURS_PATTERN));
+                .allMatch(Pattern.compile(String.join("|", OURS)).asMatchPredicate());
       }
       boolean wasOpen = PrivateFiles.close(path.resolve("state"));
       return isOurs && PrivateFiles.close(path) || wasOpen
