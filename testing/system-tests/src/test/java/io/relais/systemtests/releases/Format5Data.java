@@ -38,7 +38,7 @@ final class Format5Data {
             "/api/v1/configuration?allowOrphans=true",
             json("{'changes': {'tenants.initech': {'users': ['iris'], 'queues': 2}}}"))
         .is(200);
-    awaitResponse(api, FORMER_MEMBERS, "ivan");
+    SampleWriter.awaitResponse(api, FORMER_MEMBERS, "ivan");
 
     MqttSocket gateway = clients.connected(MQTT_5).timeout(TIMEOUT);
     writeDevices(api, gateway);
@@ -65,19 +65,15 @@ final class Format5Data {
 
     api.post(DEVICES + "kettle/history", "").is(200);
     api.delete(DEVICES + "kettle").is(204);
-    awaitResponse(api, LEFTOVERS, "kettle");
+    SampleWriter.awaitResponse(api, LEFTOVERS, "kettle");
   }
 
   private static void deletePoints(Api api, MqttSocket gateway) {
     gateway.publish("tanks/broken", json("{'litres': 999.5}"), 1);
     gateway.publish("tanks/rain", json("{'litres': 120.5}"), 1);
-    awaitResponse(api, POINTS, "120.5");
+    SampleWriter.awaitResponse(api, POINTS, "120.5");
     Api.Answer deleted = api.delete("/api/v1/history/points?tag=tank:broken&" + TANKS).is(200);
     assertThat(deleted.get("points").asInt()).isOne();
     eventually(() -> assertThat(api.get("/api/v1" + POINTS).body()).doesNotContain("999.5"));
-  }
-
-  private static void awaitResponse(Api api, String path, String text) {
-    eventually(() -> assertThat(api.get("/api/v1" + path).is(200).body()).contains(text));
   }
 }

@@ -3,6 +3,7 @@ package io.relais.systemtests.releases;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
 import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.Json;
@@ -175,10 +176,10 @@ class SampleWriter {
         'queues.tasks': {'filter': 'tasks/#'},
         'streams.log': {'filter': 'log/#', 'retention': '36500d'}
         """);
-    awaitAnswer("n1", "/queues", "tasks/#");
-    awaitAnswer("n1", "/streams", "log/#");
+    awaitResponse(cluster.api("n1"), "/queues", "tasks/#");
+    awaitResponse(cluster.api("n1"), "/streams", "log/#");
     run("streams-leave.transcript", clients);
-    Stream.of(sample.names()).forEach(node -> awaitAnswer(node, POINTS, ",12"));
+    Stream.of(sample.names()).forEach(node -> awaitResponse(cluster.api(node), POINTS, ",12"));
   }
 
   /// A board, a channel, a republishing rule and a Sparkplug birth.
@@ -207,7 +208,8 @@ class SampleWriter {
   private List<String> leaveFormat4(Sample sample, ObjectNode recorded) {
     Api api = cluster.api("n1");
     recorded.set("declaration", DeclaredData.write(api));
-    Stream.of(sample.names()).forEach(node -> awaitAnswer(node, "/tenants", "globex"));
+    Stream.of(sample.names())
+        .forEach(node -> awaitResponse(cluster.api(node), "/tenants", "globex"));
 
     try (Clients clients = clients()) {
       run("tenants-leave.transcript", clients);
@@ -239,10 +241,9 @@ class SampleWriter {
                     .allMatch(connections -> connections.asInt() == 0));
   }
 
-  private void awaitAnswer(String node, String path, String words) {
-    await(path + " has " + words)
-        .atMost(TIMEOUT)
-        .until(() -> cluster.api(node).get("/api/v1" + path).body().contains(words));
+  static void awaitResponse(Api api, String path, String text) {
+    DeviceData.eventually(
+        () -> assertThat(api.get("/api/v1" + path).is(200).body()).contains(text));
   }
 
   /// @return an API key
