@@ -2,9 +2,13 @@ package io.relais.node.tenant;
 
 import io.relais.broker.control.ApiException;
 import io.relais.broker.tenant.TenantSettings;
+import io.relais.protocol.Mount;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Refuses a change that would give the stored data of one customer to another. Data belongs to a
 /// mount point, so a tenant that takes over the mount point of another also gets its data.
@@ -16,19 +20,26 @@ public final class MountHandover {
   /// @param withData the current tenants that have sessions, queues or stored messages
   /// @throws ApiException for the first tenant that would get the data of another customer
   public static void check(List<TenantSettings> withData, List<TenantSettings> next) {
-    for (TenantSettings owner : withData) {
-      String prefix = owner.mount().prefix();
-      for (TenantSettings heir : next) {
-        String other = heir.mount().prefix();
-        if ((prefix.startsWith(other) || other.startsWith(prefix))
-            && !isSameCustomer(owner, heir)) {
-          throw ApiException.invalid(
-              "tenants." + heir.name(),
-              ("would get the sessions and messages of the tenant %s, because its mount point is %s."
-                      + " Choose another mount-point, or delete that data first")
-                  .formatted(owner.name(), other));
-        }
-      }
+    NavigableMap<String, TenantSettings> owners = byPrefix(withData);
+    NavigableMap<String, TenantSettings> heirs = byPrefix(next);
+    // Either mount point can lie within the other.
+    owners.forEach((prefix, owner) -> checkPair(owner, Mount.find(heirs, prefix)));
+    heirs.forEach((prefix, heir) -> checkPair(Mount.find(owners, prefix), heir));
+  }
+
+  private static NavigableMap<String, TenantSettings> byPrefix(List<TenantSettings> tenants) {
+    NavigableMap<String, TenantSettings> byPrefix = new TreeMap<>();
+    tenants.forEach(tenant -> byPrefix.put(tenant.mount().prefix(), tenant));
+    return byPrefix;
+  }
+
+  private static void checkPair(@Nullable TenantSettings owner, @Nullable TenantSettings heir) {
+    if (owner != null && heir != null && !isSameCustomer(owner, heir)) {
+      throw ApiException.invalid(
+          "tenants." + heir.name(),
+          ("would get the sessions and messages of the tenant %s, because its mount point is %s."
+                  + " Choose another mount-point, or delete that data first")
+              .formatted(owner.name(), heir.mount().prefix()));
     }
   }
 

@@ -16,6 +16,7 @@ import io.relais.storage.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -256,7 +258,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
     Change(Configuration from, Configuration to, boolean allowsOrphans) {
       before = membersIn(from);
-      after = membersIn(to);
+      after = from.tenants().equals(to.tenants()) ? before : membersIn(to);
       this.allowsOrphans =
           allowsOrphans || to.listeners().stream().allMatch(ListenerConfiguration::tenantsOnly);
     }
@@ -316,21 +318,21 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
   /// The recorded members that have no tenant in a configuration, by ID.
   public NavigableMap<String, FormerMember> former(Configuration current) {
-    SortedMap<String, Entry> recorded = entries.all();
     Map<TenantMember, String> members = membersIn(current);
-    members.keySet().forEach(member -> recorded.remove(id(member)));
+    Set<String> lost = new HashSet<>(entries.ids());
+    members.keySet().forEach(member -> lost.remove(id(member)));
     NavigableMap<String, FormerMember> former = new TreeMap<>();
-    recorded.forEach(
-        (id, entry) -> {
-          String[] kindAndName = id.split("/", 2);
-          String name = kindAndName[1];
-          boolean hasTenantByGroup =
-              id.equals(id(TenantMember.user(name)))
-                  && Change.tenantOf(name, users.groups().apply(name), members::get) != null;
-          if (!hasTenantByGroup) {
-            former.put(id, new FormerMember(entry.tenant, kindAndName[0], name));
-          }
-        });
+    for (String id : lost) {
+      String[] kindAndName = id.split("/", 2);
+      String name = kindAndName[1];
+      boolean hasTenantByGroup =
+          id.equals(id(TenantMember.user(name)))
+              && Change.tenantOf(name, users.groups().apply(name), members::get) != null;
+      Entry entry = hasTenantByGroup ? null : entries.get(id);
+      if (entry != null) {
+        former.put(id, new FormerMember(entry.tenant, kindAndName[0], name));
+      }
+    }
     return former;
   }
 
