@@ -2,7 +2,6 @@ package io.relais.broker.connection;
 
 import io.relais.broker.access.Answer;
 import io.relais.broker.access.Authentication;
-import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Ban;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
@@ -25,7 +24,6 @@ import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +39,6 @@ public final class Admission {
   private static final String BANNED = "this client is banned";
   private static final String MAY_NOT_CONNECT = "this client may not connect with this client ID";
   private static final String OTHER_TENANT = "its tenant has changed";
-  private static final String UNCHECKED_MEMBER =
-      "its user name may belong to a tenant, but there are no users to check it against";
   private static final String USER_REMOVED = "its user was removed";
 
   private final LiveRules rules;
@@ -110,33 +106,19 @@ public final class Admission {
   void onLoggedIn(Client authenticated) {
     assert loop.inEventLoop();
     client = withGroups(authenticated);
-    switch (rules.tenancy().admit(client, login == null ? null : login.givenName())) {
+    Tenancy tenancy = rules.tenancy();
+    String givenName = login == null ? null : login.givenName();
+    switch (tenancy.checkGivenName(
+        tenancy.admit(client, givenName), givenName, authentication::sourcesOf)) {
       case Tenancy.Refused(ReasonCode reason, String why) -> {
         loop.counters().increment(Counter.DENIED_CONNECTS);
         life().refuse(reason, why);
-      }
-      case Tenancy.Placed placed when placed.tenant() == null && mayBeUncheckedMember(client) -> {
-        loop.counters().increment(Counter.DENIED_CONNECTS);
-        life().refuse(ReasonCode.NOT_AUTHORIZED, UNCHECKED_MEMBER);
       }
       case Tenancy.Placed placed -> {
         tenant = placed.tenant();
         onPlaced(placed.client());
       }
     }
-  }
-
-  /// A node without users ignores user names. When the last user or source of users is removed,
-  /// that would turn the clients of tenants into anonymous clients, which see all tenants.
-  private boolean mayBeUncheckedMember(Client who) {
-    if (who.username() != null
-        || login == null
-        || login.givenName() == null
-        || !rules.tenancy().settings().recorded().includeLogins()) {
-      return false;
-    }
-    List<AuthenticationSource> sources = authentication.sourcesOf(who.listener());
-    return !sources.isEmpty() && sources.stream().noneMatch(AuthenticationSource::isConfigured);
   }
 
   private void onPlaced(Client known) {

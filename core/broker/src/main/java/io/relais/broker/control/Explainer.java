@@ -115,7 +115,10 @@ public final class Explainer {
 
   /// @return null if it cannot connect
   private @Nullable Client placed(Client client, @Nullable String givenName, List<Step> steps) {
-    return switch (broker.access().tenancy().assume(client, givenName)) {
+    Tenancy tenancy = broker.access().tenancy();
+    String sentName = "".equals(givenName) ? null : givenName;
+    return switch (tenancy.checkGivenName(
+        tenancy.assume(client, sentName), sentName, broker.access()::sourcesOf)) {
       case Tenancy.Refused refused -> {
         steps.add(new Step("tenant", "denied", refused.why()));
         yield null;

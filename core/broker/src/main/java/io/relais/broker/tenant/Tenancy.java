@@ -1,5 +1,6 @@
 package io.relais.broker.tenant;
 
+import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.BanList;
 import io.relais.broker.access.Client;
 import io.relais.protocol.Mount;
@@ -12,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +122,30 @@ public final class Tenancy {
             ReasonCode.NOT_AUTHORIZED,
             "this listener needs a user name (use-username-as-client-id)")
         : place(client.named(name, null));
+  }
+
+  /// A node without users ignores user names. When the last user or source of users is removed,
+  /// that would turn the clients of tenants into anonymous clients, which see all tenants.
+  ///
+  /// @param result of [#admit] or [#assume]
+  /// @param sourcesOf the authentication sources of a listener, by its name
+  public Result checkGivenName(
+      Result result,
+      @Nullable String givenName,
+      Function<String, List<AuthenticationSource>> sourcesOf) {
+    if (givenName == null
+        || !(result instanceof Placed placed)
+        || placed.tenant != null
+        || placed.client.username() != null
+        || !settings.recorded.includeLogins()) {
+      return result;
+    }
+    List<AuthenticationSource> sources = sourcesOf.apply(placed.client.listener());
+    return sources.isEmpty() || sources.stream().anyMatch(AuthenticationSource::isConfigured)
+        ? result
+        : new Refused(
+            ReasonCode.NOT_AUTHORIZED,
+            "its user name may belong to a tenant, but there are no users to check it against");
   }
 
   /// The tenant of a client ID as the broker knows it, or null.

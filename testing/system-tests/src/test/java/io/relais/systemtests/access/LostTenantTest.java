@@ -99,6 +99,9 @@ class LostTenantTest {
           .open(MQTT_5)
           .sendConnect("pump", how -> how.username("ann").password("her old password"))
           .expectRefused(ReasonCode.NOT_AUTHORIZED);
+      assertThat(
+              api.post("/api/v1/explain/connect", Api.json("{'username': 'ann'}")).is(200).body())
+          .contains("denied", "there are no users to check it against");
       relais.clients().connected(MQTT_5);
     }
   }
