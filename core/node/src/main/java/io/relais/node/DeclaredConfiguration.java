@@ -1,5 +1,7 @@
 package io.relais.node;
 
+import static io.relais.node.declared.WebhookEntries.WEBHOOKS;
+
 import io.relais.api.Json;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentStore;
@@ -7,6 +9,7 @@ import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.node.declared.ChangeSet;
 import io.relais.node.declared.Declarable;
+import io.relais.node.declared.WebhookEntries;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.SettingSecrets;
@@ -31,7 +34,6 @@ record DeclaredConfiguration(
     SettingSecrets secrets,
     DocumentStore documents)
     implements Declarable {
-  private static final String WEBHOOKS = "webhooks";
 
   @Override
   public String section() {
@@ -68,7 +70,7 @@ record DeclaredConfiguration(
   private void flatten(String key, JsonNode value, Map<String, JsonNode> all) {
     if (key.equals(WEBHOOKS) && value.isArray()) {
       for (JsonNode one : value) {
-        putOnce(entryOf(one), one, all);
+        putOnce(WebhookEntries.of(one), one, all);
       }
     } else if (value.isObject()
         && !value.isEmpty()
@@ -85,21 +87,17 @@ record DeclaredConfiguration(
     }
   }
 
-  private static String entryOf(JsonNode webhook) {
-    return WEBHOOKS + "[" + webhook.path("name").asString("") + "]";
-  }
-
   /// Webhooks are stored as one list, but declared one by one.
   private static Map<String, JsonNode> withWholeWebhooks(
       Map<String, JsonNode> wanted, Set<String> removed, Map<String, JsonNode> before) {
-    Predicate<String> isWebhook = key -> key.startsWith(WEBHOOKS + "[");
+    Predicate<String> isWebhook = WebhookEntries::isEntry;
     if (Stream.concat(wanted.keySet().stream(), removed.stream()).noneMatch(isWebhook)) {
       return wanted;
     }
     Map<String, JsonNode> webhooks = new LinkedHashMap<>();
     before
         .getOrDefault(WEBHOOKS, Json.MAPPER.missingNode())
-        .forEach(one -> webhooks.put(entryOf(one), one));
+        .forEach(one -> webhooks.put(WebhookEntries.of(one), one));
     webhooks.keySet().removeAll(removed);
     Map<String, JsonNode> keys = new TreeMap<>();
     wanted.forEach((key, value) -> (isWebhook.test(key) ? webhooks : keys).put(key, value));

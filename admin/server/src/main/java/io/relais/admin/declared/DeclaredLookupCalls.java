@@ -9,6 +9,7 @@ import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.node.ConfigurationCalls;
 import io.relais.node.declared.Declarations;
+import io.relais.node.declared.WebhookEntries;
 import io.relais.rest.Call;
 import io.relais.rest.Operation;
 import io.relais.rest.Operations;
@@ -72,7 +73,7 @@ public record DeclaredLookupCalls(DocumentStore store, ConfigurationCalls config
       case BRIDGES -> inConfiguration("bridges", name -> "bridges." + name);
       case QUEUES -> inConfiguration("queues", name -> "queues." + name);
       case STREAMS -> inConfiguration("streams", name -> "streams." + name);
-      case WEBHOOKS -> inConfiguration("webhooks", StoredSettings::webhookEntry);
+      case WEBHOOKS -> inConfiguration("webhooks", WebhookEntries::named);
       case LISTENERS -> inConfiguration("listeners", name -> "listeners");
       case TENANTS -> inConfiguration("tenants", name -> "tenants." + name);
       case SETTINGS ->

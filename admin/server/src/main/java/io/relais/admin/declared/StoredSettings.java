@@ -1,7 +1,10 @@
 package io.relais.admin.declared;
 
+import static io.relais.node.declared.WebhookEntries.WEBHOOKS;
+
 import io.relais.node.ConfigurationCalls;
 import io.relais.node.declared.Declarable;
+import io.relais.node.declared.WebhookEntries;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,8 +14,6 @@ import tools.jackson.databind.JsonNode;
 /// A snapshot of the settings that the API has set, split into the entries that a declaration
 /// tracks: `limits.queue-messages`, `tenants.acme` or `webhooks[office]`.
 final class StoredSettings {
-  private static final String WEBHOOKS = "webhooks";
-
   private final ConfigurationCalls configuration;
   private final Map<String, JsonNode> maskedValues;
 
@@ -29,7 +30,7 @@ final class StoredSettings {
           boolean hasSecret = masked.toString().contains(Declarable.KEPT);
           JsonNode value = hasSecret ? configuration.unmasked(setting, masked) : masked;
           if (setting.equals(WEBHOOKS)) {
-            value.forEach(webhook -> values.put(webhookEntry(webhook), webhook));
+            value.forEach(webhook -> values.put(WebhookEntries.of(webhook), webhook));
           } else {
             values.put(setting, value);
           }
@@ -49,18 +50,10 @@ final class StoredSettings {
       JsonNode webhooks = maskedValues.get(WEBHOOKS);
       for (int index = 0; index < webhooks.size(); index++) {
         if (parts.length == 1 || parts[1].equals(Integer.toString(index))) {
-          entries.add(webhookEntry(webhooks.get(index)));
+          entries.add(WebhookEntries.of(webhooks.get(index)));
         }
       }
     }
     return entries;
-  }
-
-  private static String webhookEntry(JsonNode webhook) {
-    return webhookEntry(webhook.path("name").asString(""));
-  }
-
-  static String webhookEntry(String name) {
-    return WEBHOOKS + "[" + name + "]";
   }
 }
