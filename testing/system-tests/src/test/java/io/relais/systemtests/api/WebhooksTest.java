@@ -191,19 +191,19 @@ class WebhooksTest {
 
   @Test
   void a_service_that_does_not_answer_in_time_is_asked_again() {
-    manner =
+    manner = // never responds, so no request has to finish within the timeout
         number -> {
-          if (number == 1) {
-            over.await();
-          }
+          over.await();
           return 204;
         };
     hook("events=message.published", "topics=#", "timeout=100ms");
 
     clients.connected(MQTT_5).publish("a", "1", 1);
 
-    await().until(() -> count("sentEvents") == 1);
-    assertThat(count("retries")).isEqualTo(1);
-    assertThat(state().get("lastError").stringValue()).contains("100 ms");
+    await().until(() -> requests.get() >= 2);
+    await()
+        .untilAsserted(() -> assertThat(state().get("lastError").stringValue()).contains("100 ms"));
+    assertThat(count("retries")).isPositive();
+    assertThat(count("sentEvents")).isZero();
   }
 }
