@@ -127,6 +127,7 @@ public final class ConfigurationCalls {
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(ConfigurationPatch.class)
         .gives(ConfigurationResult.class)
+        .editsEntries("configuration")
         .handler(this::change);
     operations
         .post(
@@ -161,6 +162,7 @@ public final class ConfigurationCalls {
         .query(DRY_RUN, boolean.class, DRY_RUN_IS)
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
+        .editsEntries("configuration")
         .handler(this::revert);
   }
 

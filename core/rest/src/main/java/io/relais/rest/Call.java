@@ -37,6 +37,7 @@ public final class Call {
   private final @Nullable Caller caller;
   private final byte[] body;
   private final BooleanSupplier holds;
+  private List<String> edited = List.of();
 
   /// @param holds whether the caller would still be allowed to make this request
   Call(
@@ -270,5 +271,14 @@ public final class Call {
   /// The address of the client.
   public String address() {
     return origin.address;
+  }
+
+  /// Names the entries that this call has changed, see [Operations.Draft#editsEntries].
+  public void noteEdited(List<String> entries) {
+    edited = List.copyOf(entries);
+  }
+
+  List<String> edited() {
+    return edited;
   }
 }

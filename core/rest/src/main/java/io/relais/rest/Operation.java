@@ -4,6 +4,7 @@ import io.relais.api.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A call of the API, with its description for the OpenAPI document.
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param body the type of the request body; null: there is none
 /// @param result the type of the answer
 /// @param place the nodes that know the answer; null: any node
+/// @param edits null: it changes nothing that a declaration can contain
 /// @param status the status code of a successful answer
 public record Operation(
     String method,
@@ -29,6 +31,7 @@ public record Operation(
     Result result,
     @Nullable NodeScope place,
     Change change,
+    @Nullable Edits edits,
     int status,
     Handler handler) {
 
@@ -44,6 +47,12 @@ public record Operation(
     /// The same, but the handler decides what happens without a majority.
     SHARED_IF_POSSIBLE
   }
+
+  /// The entries of a declaration that a call can change.
+  ///
+  /// @param section of the declaration, like `users`
+  /// @param entries the names of the changed entries, after a call has succeeded
+  public record Edits(String section, Function<Call, List<String>> entries) {}
 
   /// The type of a request body.
   sealed interface Body {
@@ -116,6 +125,7 @@ public record Operation(
         result,
         place,
         change,
+        edits,
         status,
         replacement);
   }

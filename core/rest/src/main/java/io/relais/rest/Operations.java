@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// All calls of the API.
@@ -39,6 +39,7 @@ public final class Operations {
     private Result result = new Result.Nothing();
     private @Nullable NodeScope place;
     private Operation.Change change = Operation.Change.SHARED;
+    private Operation.@Nullable Edits edits;
     private int status;
 
     private Draft(String method, String path, @Nullable Role role, String summary) {
@@ -150,6 +151,25 @@ public final class Operations {
       return this;
     }
 
+    /// Changes the entry that a path parameter names, in a section of the declaration.
+    public Draft editsEntry(String section, String pathParameter) {
+      edits = new Operation.Edits(section, call -> List.of(call.path(pathParameter)));
+      return this;
+    }
+
+    /// Changes a section that is declared as a whole.
+    public Draft editsList(String section) {
+      edits = new Operation.Edits(section, call -> List.of(""));
+      return this;
+    }
+
+    /// Can change any entries of a section. The handler names them with [Call#noteEdited], except
+    /// for settings and API keys, which the server compares before and after the call.
+    public Draft editsEntries(String section) {
+      edits = new Operation.Edits(section, Call::edited);
+      return this;
+    }
+
     /// Creates something, so the status code is 201.
     public Draft creates() {
       status = 201;
@@ -180,6 +200,7 @@ public final class Operations {
               result,
               place,
               readOnly ? Operation.Change.NONE : change,
+              edits,
               status,
               handler));
     }
@@ -220,12 +241,15 @@ public final class Operations {
         .orElse(null);
   }
 
-  /// Wraps the handler of an endpoint. Does nothing if the node runs without its feature.
-  public void wrap(String method, String path, UnaryOperator<Handler> wrapper) {
-    Operation operation = find(method, path);
-    if (operation != null) {
-      all.set(all.indexOf(operation), operation.withHandler(wrapper.apply(operation.handler())));
-    }
+  /// Wraps the handler of every endpoint that can change declared entries.
+  public void wrapEditors(BiFunction<Operation.Edits, Handler, Handler> wrapper) {
+    all.replaceAll(
+        operation -> {
+          Operation.Edits edits = operation.edits();
+          return edits == null
+              ? operation
+              : operation.withHandler(wrapper.apply(edits, operation.handler()));
+        });
   }
 
   public void addForeign(String path, ForeignEndpoint endpoint) {

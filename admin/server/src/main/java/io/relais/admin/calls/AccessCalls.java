@@ -78,11 +78,13 @@ public final class AccessCalls {
             "Change the role or password of an account")
         .takes(Account.class)
         .requiresUnscopedKey()
+        .editsEntries("api-keys") // it can revoke the keys of the account
         .does(this::changeAccount);
     operations
         .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
         .query(REVOKE, boolean.class, REVOKE_IS)
         .requiresUnscopedKey()
+        .editsEntries("api-keys") // it can revoke the keys of the account
         .does(this::dropAccount);
     operations
         .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
@@ -104,6 +106,7 @@ public final class AccessCalls {
     operations
         .delete("/api/v1/keys/{id}", Role.ADMINISTRATOR, "Remove an API key")
         .query(REVOKE, boolean.class, REVOKE_IS)
+        .editsEntries("api-keys")
         .does(this::dropKey);
     operations
         .get(
@@ -115,6 +118,7 @@ public final class AccessCalls {
     operations
         .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all access rules")
         .takes(Rule[].class)
+        .editsList("access-rules")
         .does(this::setRules);
     operations
         .post(
@@ -122,6 +126,7 @@ public final class AccessCalls {
             Role.ADMINISTRATOR,
             "Copy the access rules from the configuration to the store")
         .givesArrayOf(Rule.class)
+        .editsList("access-rules")
         .handler(this::copyRules);
     operations
         .post(

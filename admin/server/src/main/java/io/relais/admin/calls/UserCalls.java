@@ -86,6 +86,7 @@ public final class UserCalls {
         .takes(UserChange.class)
         .gives(User.class)
         .creates()
+        .editsEntries("users")
         .handler(this::makeUser);
     operations
         .get(
@@ -99,6 +100,7 @@ public final class UserCalls {
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(UsersToGenerate.class)
         .gives(GeneratedUsers.class)
+        .editsEntries("users")
         .handler(this::generate);
     operations
         .post("/api/v1/users/import", Role.ADMINISTRATOR, "Add users from a file")
@@ -110,6 +112,7 @@ public final class UserCalls {
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takesText(ImportedUser[].class, "text/csv", "text/plain")
         .gives(UsersImported.class)
+        .editsEntries("users")
         .handler(this::importUsers);
     operations
         .post(
@@ -117,6 +120,7 @@ public final class UserCalls {
             Role.ADMINISTRATOR,
             "Copy the users from the password file to the store")
         .gives(UsersImported.class)
+        .editsEntries("users")
         .handler(this::copyToStore);
     operations
         .put(
@@ -125,9 +129,11 @@ public final class UserCalls {
             "Change the password or groups of a user")
         .query(TenantMembers.ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(UserChange.class)
+        .editsEntry("users", "username")
         .does(this::changeUser);
     operations
         .delete("/api/v1/users/{username}", Role.ADMINISTRATOR, "Remove a user")
+        .editsEntry("users", "username")
         .does(this::dropUser);
   }
 
@@ -194,6 +200,7 @@ public final class UserCalls {
             new Command.PutUser(username, hash, groups == null ? List.of() : groups, true)))) {
       throw ApiException.conflict("The user '" + username + "' already exists");
     }
+    call.noteEdited(List.of(username));
     User made = user(username);
     audit.note(call, null, made);
     return made;
@@ -351,9 +358,10 @@ public final class UserCalls {
   }
 
   private UsersImported audited(Call call, Report report, boolean dryRun) {
+    List<String> changed = new ArrayList<>(report.added);
+    changed.addAll(report.replaced);
+    call.noteEdited(changed);
     if (!dryRun) {
-      List<String> changed = new ArrayList<>(report.added);
-      changed.addAll(report.replaced);
       audit.note(
           call,
           null,

@@ -1,30 +1,22 @@
 package io.relais.admin.declared;
 
-import static java.util.Objects.requireNonNull;
-
 import io.relais.admin.account.Tokens;
-import io.relais.admin.calls.ImportedNames;
 import io.relais.api.ApiClient;
-import io.relais.api.User;
-import io.relais.api.UsersImported;
 import io.relais.broker.control.DocumentStore;
 import io.relais.node.ConfigurationCalls;
 import io.relais.node.declared.Declarations;
 import io.relais.rest.Call;
+import io.relais.rest.Operation;
 import io.relais.rest.Operations;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Adds [ApiClient#DECLARED_HEADER] to the response of each request that has changed a declared
 /// entry, so that a client can warn that the next `relais ctl apply` will undo the change.
@@ -48,29 +40,28 @@ public final class DeclaredChangeHeader {
   }
 
   public void install() {
-    for (String method : List.of("PUT", "DELETE")) {
-      named(
-          method, "users/{username}", "users", (call, response) -> List.of(call.path("username")));
-      named(method, "channels/{name}", "channels", (call, response) -> List.of(call.path("name")));
-      named(method, "boards/{name}", "boards", (call, response) -> List.of(call.path("name")));
-      compared(method, "rules/{name}", "configuration", this::settings);
-      // These can revoke the API keys that the account has created.
-      compared(method, "accounts/{username}", "api-keys", this::apiKeys);
-    }
-    named(
-        "POST",
-        "users",
-        "users",
-        (call, response) -> List.of(((User) requireNonNull(response)).username()));
-    named(
-        "POST",
-        "users/import",
-        "users",
-        (call, response) -> ImportedNames.of(call, (UsersImported) requireNonNull(response)));
-    named("PUT", "authorization/rules", "access-rules", (call, response) -> List.of(""));
-    compared("DELETE", "keys/{id}", "api-keys", this::apiKeys);
-    compared("PATCH", "configuration", "configuration", this::settings);
-    compared("POST", "configuration/revisions/{number}/revert", "configuration", this::settings);
+    operations.wrapEditors(this::withHeader);
+  }
+
+  private Operation.Handler withHeader(Operation.Edits edits, Operation.Handler handler) {
+    return call -> {
+      Map<String, ?> before = snapshot(edits.section());
+      Object response = handler.handle(call);
+      Set<String> changed = changedEntries(before, snapshot(edits.section()));
+      changed.addAll(edits.entries().apply(call));
+      setHeader(call, edits.section(), changed);
+      return response;
+    };
+  }
+
+  /// Settings and API keys are compared before and after the request, so the header can include an
+  /// entry that a concurrent request has changed. Endpoints name the entries of the other sections.
+  private Map<String, ?> snapshot(String section) {
+    return switch (section) {
+      case "configuration" -> settings();
+      case "api-keys" -> apiKeys();
+      default -> Map.of();
+    };
   }
 
   private Map<String, ?> settings() {
@@ -80,39 +71,6 @@ public final class DeclaredChangeHeader {
   /// An API key cannot be edited, so only its existence matters.
   private Map<String, ?> apiKeys() {
     return tokens.keyIds().stream().collect(Collectors.toMap(id -> id, id -> true));
-  }
-
-  /// For an endpoint whose request or response names the changed entries.
-  private void named(
-      String method,
-      String path,
-      String section,
-      BiFunction<Call, @Nullable Object, List<String>> changedEntries) {
-    operations.wrap(
-        method,
-        "/api/v1/" + path,
-        handler ->
-            call -> {
-              Object response = handler.handle(call);
-              setHeader(call, section, changedEntries.apply(call, response));
-              return response;
-            });
-  }
-
-  /// For an endpoint that can change several entries. Compares snapshots from before and after the
-  /// request, so the header can include an entry that a concurrent request has changed.
-  private void compared(
-      String method, String path, String section, Supplier<Map<String, ?>> snapshot) {
-    operations.wrap(
-        method,
-        "/api/v1/" + path,
-        handler ->
-            call -> {
-              Map<String, ?> before = snapshot.get();
-              Object response = handler.handle(call);
-              setHeader(call, section, changedEntries(before, snapshot.get()));
-              return response;
-            });
   }
 
   /// The entries that were added, removed or given another value.

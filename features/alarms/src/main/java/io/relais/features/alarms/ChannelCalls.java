@@ -40,10 +40,12 @@ record ChannelCalls(
         .put(CHANNEL, Role.ADMINISTRATOR, "Create or replace a channel")
         .requiresUnscopedKey()
         .takes(Channel.class)
+        .editsEntry("channels", "name")
         .does(this::put);
     operations
         .delete(CHANNEL, Role.ADMINISTRATOR, "Delete a channel that no alarm uses")
         .requiresUnscopedKey()
+        .editsEntry("channels", "name")
         .does(this::delete);
     operations
         .post(

@@ -95,10 +95,12 @@ final class BoardCalls {
         .put(BOARD, Role.OPERATOR, "Create or replace a board")
         .requiresUnscopedKey()
         .takes(Board.class)
+        .editsEntry("boards", "name")
         .does(this::put);
     operations
         .delete(BOARD, Role.OPERATOR, "Delete a board, and its link")
         .requiresUnscopedKey()
+        .editsEntry("boards", "name")
         .does(this::delete);
     operations
         .post(

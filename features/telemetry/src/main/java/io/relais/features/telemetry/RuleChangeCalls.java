@@ -107,6 +107,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
         .put("/api/v1/rules/{name}", Role.ADMINISTRATOR, "Create or replace a data rule")
         .requiresUnscopedKey()
         .takes(RuleDefinition.class)
+        .editsEntries("configuration")
         .does(this::put);
     operations
         .delete(
@@ -114,6 +115,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
             Role.ADMINISTRATOR,
             "Delete a data rule; its history is kept until it expires")
         .requiresUnscopedKey()
+        .editsEntries("configuration")
         .does(call -> delete(call, call.path("name")));
   }
 

@@ -193,6 +193,13 @@ class DeclaredEntriesTest {
   }
 
   @Test
+  void a_generated_password_for_a_declared_user_is_reported() {
+    String request = json("{'usernames': ['ann', 'not-declared'], 'replace': true}");
+
+    assertThat(header(api.post(PATH + "users/generate", request).is(200))).isEqualTo("users/ann");
+  }
+
+  @Test
   void a_deleted_user_stays_declared() {
     api.delete(PATH + "users/ann").is(204);
 
