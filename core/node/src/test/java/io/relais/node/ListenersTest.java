@@ -14,6 +14,7 @@ import io.relais.cluster.Store;
 import io.relais.runtime.Clock;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.config.Loaded;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.HeapTables;
 import java.io.IOException;
@@ -29,7 +30,9 @@ class ListenersTest {
   private static final String FIRST = "{name: first, bind: '127.0.0.1:0'}";
   private static final String SECOND = "{name: second, bind: '127.0.0.1:0', transport: websocket}";
 
-  private final Configuration both = configuration("listeners: [" + FIRST + ", " + SECOND + "]");
+  private final Loaded loaded = load("listeners: [" + FIRST + ", " + SECOND + "]");
+  private final Configuration both = loaded.configuration();
+  private final Store store = Store.ofSingleNode("n1", new HeapTables(), 0, _ -> {});
 
   @AutoClose
   private final Broker broker =
@@ -41,8 +44,8 @@ class ListenersTest {
               both.limits().rates().settings(),
               new TraceLimits(1, 1, 1),
               List.of()),
-          Settings.broker(both),
-          Store.ofSingleNode("n1", new HeapTables(), 0, _ -> {}),
+          Settings.broker(loaded, store),
+          store,
           StoreLimits.defaults(),
           new Authentication(List.of()),
           Policy.OPEN,
@@ -89,11 +92,13 @@ class ListenersTest {
   }
 
   private static Configuration configuration(String yaml) {
+    return load(yaml).configuration();
+  }
+
+  private static Loaded load(String yaml) {
     List<String> settings =
         List.of("node.id=n1", "store=disk", "cluster.members=n1=127.0.0.1:7883");
     return ConfigurationLoader.load(
-            new ConfigurationLoader.Sources(
-                null, Map.of(), List.of(), settings, false, yaml, false))
-        .configuration();
+        new ConfigurationLoader.Sources(null, Map.of(), List.of(), settings, false, yaml, false));
   }
 }
