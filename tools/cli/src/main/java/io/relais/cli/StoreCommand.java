@@ -309,14 +309,7 @@ final class StoreCommand implements Runnable {
         restored.hasAllKeys()
             ? "complete"
             : "not checked; a restore needs the encryption key or passphrase");
-    print(
-        restored.checked(),
-        history(restored.checked()),
-        restored.hasAllKeys()
-            ? null
-            : "a restore needs the encryption key for the stored secrets. To check that you have it, add "
-                + (restored.hasPassphrase() ? "--passphrase-file" : "--key-file"),
-        out);
+    print(restored.checked(), out);
     out.flush();
     return restored.checked().isSound() ? 0 : Failures.FAILED;
   }

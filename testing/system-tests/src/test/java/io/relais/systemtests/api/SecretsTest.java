@@ -163,6 +163,7 @@ class SecretsTest {
       WarmProgram.Ended verified =
           program.run(List.of("store", "verify", plain.toString()), Duration.ofMinutes(2));
       assertThat(verified.code()).isZero();
+      assertThat(verified.output().strip()).contains("not checked").endsWith("OK");
       Path export = folder.resolve("export");
       try (var to = Files.newBufferedWriter(export)) {
         StoreFiles.export(folder.resolve("without"), to, "test");
@@ -177,7 +178,7 @@ class SecretsTest {
                   export.toString()),
               Duration.ofMinutes(2));
       assertThat(imported.code()).isZero();
-      assertThat(List.of(without.output(), verified.output(), imported.output()))
+      assertThat(List.of(without.output(), imported.output()))
           .allSatisfy(
               output -> {
                 assertThat(output.lines()).doesNotContain("OK");
