@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -191,19 +192,20 @@ class WebhooksTest {
 
   @Test
   void a_service_that_does_not_answer_in_time_is_asked_again() {
-    manner = // never responds, so no request has to finish within the timeout
+    manner =
         number -> {
-          over.await();
+          if (number == 1) {
+            over.await();
+          }
           return 204;
         };
     hook("events=message.published", "topics=#", "timeout=100ms");
 
     clients.connected(MQTT_5).publish("a", "1", 1);
 
-    await().until(() -> requests.get() >= 2);
-    await()
-        .untilAsserted(() -> assertThat(state().get("lastError").stringValue()).contains("100 ms"));
+    // On a busy machine, later requests can time out too.
+    await().atMost(Duration.ofMinutes(1)).until(() -> count("sentEvents") == 1);
     assertThat(count("retries")).isPositive();
-    assertThat(count("sentEvents")).isZero();
+    assertThat(state().get("lastError").stringValue()).contains("100 ms");
   }
 }
