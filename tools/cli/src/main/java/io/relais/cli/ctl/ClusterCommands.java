@@ -110,7 +110,8 @@ final class ClusterCommands implements Callable<Integer> {
               undo ? "DELETE" : "PUT",
               ApiClient.path("/api/v1/nodes/{}/drain", Map.of(), node),
               null);
-          asked.say(node + (undo ? " accepts clients again." : " is draining."));
+          // A node that has stepped aside still refuses clients after its drain has ended.
+          asked.say(undo ? "The drain of " + node + " has ended." : node + " is draining.");
         });
   }
 
