@@ -2,6 +2,7 @@ package io.relais.broker.listener;
 
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.OpenSslServerSessionContext;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.netty.handler.ssl.SslContext;
@@ -39,6 +40,10 @@ final class BoringSsl {
   private static final String TLS_13 = "TLSv1.3";
   private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
+  /// A ticket is valid only in a context with the same ID. Netty gives each context its own, but
+  /// all nodes need the same. This is the ID that nodes up to version 1.2 use.
+  private static final byte[] SHARED_CONTEXT_ID = "netty".getBytes(StandardCharsets.US_ASCII);
+
   /// BoringSSL always offers these.
   private static final List<String> SUITES_OF_TLS_13 =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
@@ -61,7 +66,9 @@ final class BoringSsl {
       if (settings.versions().contains(TLS_13)) {
         SslContext shared = context(known, List.of(TLS_13));
         engines.add(buffers -> withClientsOrder(shared.newHandler(buffers)));
-        sharedSessions = (OpenSslSessionContext) shared.sessionContext();
+        var sessions = (OpenSslServerSessionContext) shared.sessionContext();
+        sessions.setSessionIdContext(SHARED_CONTEXT_ID);
+        sharedSessions = sessions;
         rotateTicketKeys(now);
       }
       // Without a suite of TLS 1.2, BoringSSL would offer its own choice.
