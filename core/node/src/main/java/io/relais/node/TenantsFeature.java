@@ -13,7 +13,6 @@ import io.relais.cluster.Generation;
 import io.relais.cluster.Store;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
-import io.relais.node.tenant.MissingListeners;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.Call;
 import io.relais.rest.Pages;
@@ -47,7 +46,7 @@ final class TenantsFeature implements Feature {
   private final TenantMembers members;
   private final Set<String> alsoTenantsOnly;
 
-  /// @param alsoTenantsOnly see [MissingListeners#tenantsOnly]
+  /// @param alsoTenantsOnly see `MissingListeners.tenantsOnly`
   TenantsFeature(
       FeatureContext context,
       TenantMembers members,

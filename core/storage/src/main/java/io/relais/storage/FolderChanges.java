@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,8 @@ public final class FolderChanges {
     }
     if (!isSettled) {
       sync.run();
-      Duration tick = current.toInstant().getNano() == 0 ? COARSE_TICK : FINE_TICK;
+      boolean isWholeSecond = current.to(TimeUnit.NANOSECONDS) % TimeUnit.SECONDS.toNanos(1) == 0;
+      Duration tick = isWholeSecond ? COARSE_TICK : FINE_TICK;
       isSettled = now - seenNanos > tick.toNanos();
     }
   }
