@@ -3,6 +3,8 @@ package io.relais.cli.client;
 import com.hivemq.client.mqtt.datatypes.MqttUtf8String;
 import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.exceptions.MqttDecodeException;
+import com.hivemq.client.mqtt.exceptions.MqttEncodeException;
+import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3ConnAckException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5AuthException;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
@@ -48,6 +50,20 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
         }
         case MqttDecodeException _ -> {
           return noMqtt("sent an unexpected response");
+        }
+        case MqttEncodeException bad
+            when String.valueOf(bad.getMessage()).contains("packet size") -> {
+          return ClientFailure.general(
+              "The packet was not sent, because it is larger than "
+                  + address()
+                  + " accepts. In Relais, raise limits.payload-bytes.");
+        }
+        case MqttSessionExpiredException end
+            when end.getCause() instanceof ConnectionClosedException -> {
+          return ClientFailure.general(
+              address()
+                  + " closed the connection without giving a reason. With MQTT 3, a broker does"
+                  + " that if a message is too large or refused. Try -V 5, or see the broker's log.");
         }
         case Mqtt3ConnAckException refused -> {
           var code = refused.getMqttMessage().getReturnCode();

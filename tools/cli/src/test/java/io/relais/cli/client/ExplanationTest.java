@@ -3,6 +3,9 @@ package io.relais.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.hivemq.client.mqtt.MqttClient;
+import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
+import com.hivemq.client.mqtt.exceptions.MqttEncodeException;
+import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -56,5 +59,23 @@ class ExplanationTest {
     assertThat(HERE.of(new CompletionException(thrown)))
         .hasMessageContaining("did not respond within 10 s")
         .hasMessageContaining("(-p)");
+  }
+
+  @Test
+  void a_message_above_the_announced_size_names_the_setting() {
+    var thrown = new MqttEncodeException("PUBLISH exceeded maximum packet size, minimal possible");
+
+    assertThat(HERE.of(new CompletionException(thrown)))
+        .hasMessageContainingAll("was not sent", "limits.payload-bytes");
+  }
+
+  @Test
+  void a_close_without_a_reason_points_to_mqtt_5() {
+    var closed = new ConnectionClosedException("Server closed connection without DISCONNECT.");
+    var thrown = new MqttSessionExpiredException("Session expired", closed);
+
+    assertThat(HERE.of(new CompletionException(thrown)))
+        .hasMessageContainingAll("too large", "-V 5")
+        .hasMessageNotContaining("hivemq");
   }
 }
