@@ -119,7 +119,7 @@ public final class Regexes {
         lastExpanded += added;
         if (expanded > EXPANDED_MAX) {
           throw new PatternSyntaxException(
-              "its repetitions expand to more than " + EXPANDED_MAX + " characters; use * or +",
+              "its repetitions expand to more than " + EXPANDED_MAX + " characters (use * or +)",
               source.substring(start, at));
         }
         return true;
@@ -206,7 +206,7 @@ public final class Regexes {
     boolean isFolded = ignoresCase && (low > FIRST_FOLDED || high < LAST_FOLDED);
     if (isFolded && low <= LAST_UNFOLDABLE && high >= FIRST_UNFOLDABLE) {
       throw new PatternSyntaxException(
-          "(?i) is not supported for U+1C80 to U+1C88; use \\pL for all letters, or a range without them",
+          "(?i) does not support U+1C80 to U+1C88 (remove it, or use \\pL for any letter)",
           source.substring(start, at));
     }
   }

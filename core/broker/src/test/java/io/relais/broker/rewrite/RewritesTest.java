@@ -124,7 +124,7 @@ class RewritesTest {
         "a/#/b | a | x | ",
         "a | ( | x | not a valid regular expression",
         "a | (?=a) | x | not a valid regular expression",
-        "a | (?i)([a-zÀ-ỹ]+) | $1 | or a range without them at 'À-ỹ'",
+        "a | (?i)([a-zÀ-ỹ]+) | $1 | for any letter) at 'À-ỹ'",
         "a | (.*) | b/$2 | has 1 groups",
         "a | a | $SYS/x | begins with $",
         "a | a | a/b+ | does not produce a valid topic",
