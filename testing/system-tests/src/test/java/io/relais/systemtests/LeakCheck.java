@@ -6,6 +6,7 @@ import io.netty.util.ResourceLeakTracker;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,10 +47,13 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
     if (UNRELEASED.stream().anyMatch(tracker -> tracker.testClass.equals(runningClass))) {
       collectGarbage();
     }
-    List<Tracker<?>> leaks =
-        UNRELEASED.stream()
-            .filter(tracker -> tracker.refersTo(null) && UNRELEASED.remove(tracker))
-            .toList();
+    List<Tracker<?>> leaks = new ArrayList<>();
+    for (Tracker<?> tracker : List.copyOf(UNRELEASED)) {
+      // If the removal fails, the object was released after the copy was made.
+      if (tracker.refersTo(null) && UNRELEASED.remove(tracker)) {
+        leaks.add(tracker);
+      }
+    }
     if (!leaks.isEmpty()) {
       var failure =
           new AssertionError("objects of Netty that were never released: " + leaks.size());

@@ -31,7 +31,7 @@ class LimitWatchTest {
   @Test
   void a_limit_that_refuses_publishers_says_so() {
     assertThat(watch.troubles(LimitWatch.ofKernel(_ -> 1)))
-        .filteredOn(trouble -> trouble.subject().startsWith("limits."))
+        .filteredOn(trouble -> String.valueOf(trouble.subject()).startsWith("limits."))
         .hasSize(3)
         .allSatisfy(trouble -> assertThat(trouble.toString()).contains("refused"));
   }
