@@ -51,7 +51,7 @@ record ChangeReview(
         .forEach(feature -> warnings.addAll(feature.dataWarnings(current, next)));
     warnings.addAll(plan.warnings());
 
-    List<Rule> currentRules = rules.rules().rules();
+    List<Rule> currentRules = rules.asWritten().rules();
     List<Rule> configured = Settings.rules(next).rules();
     List<Rule> nextRules =
         changedRules != null ? changedRules : configured.isEmpty() ? currentRules : configured;
@@ -70,7 +70,7 @@ record ChangeReview(
   /// What looks wrong about the running configuration.
   List<String> currentWarnings() {
     List<String> warnings = new ArrayList<>(running.warnings());
-    warnings.addAll(ruleWarnings(rules.rules().rules(), running.configuration()));
+    warnings.addAll(ruleWarnings(rules.asWritten().rules(), running.configuration()));
     return warnings;
   }
 

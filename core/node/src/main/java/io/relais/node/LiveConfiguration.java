@@ -8,6 +8,7 @@ import io.relais.broker.Broker;
 import io.relais.broker.control.Revisions;
 import io.relais.cluster.Store;
 import io.relais.node.secrets.Keyring;
+import io.relais.node.tenant.MissingListeners;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationSchema;
 import io.relais.server.config.Effect;
@@ -380,6 +381,7 @@ final class LiveConfiguration implements RunningConfiguration {
     } catch (InvalidConfiguration e) {
       throw new ConfigRejectedException(e);
     }
+    refuseIfIsolationNeedsRestart(loaded.configuration());
     Loaded base = wanted;
     List<ConfigurationChange> changes = changes(base, loaded);
     return new Plan() {
@@ -400,6 +402,22 @@ final class LiveConfiguration implements RunningConfiguration {
         afterChange.run();
       }
     };
+  }
+
+  private void refuseIfIsolationNeedsRestart(Configuration next) throws ConfigRejectedException {
+    if (node.isIsolated()
+        && MissingListeners.needsRestart(
+            start.configuration(),
+            next,
+            node.tenantMembers(),
+            node.controls().rules().asWritten().rules())) {
+      throw new ConfigRejectedException(
+          List.of(
+              new FieldError(
+                  "listeners",
+                  "of an isolated copy decide what its tenants and access rules allow. Name only"
+                      + " listeners that exist, and restart the node to change their names or tenants-only")));
+    }
   }
 
   private List<ConfigurationChange> changes(Loaded from, Loaded to) {

@@ -310,7 +310,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
             Settings.rules(configuration),
             LiveConfiguration.rulesOrigin(loaded),
             written -> isIsolated ? MissingListeners.restrict(written, configuration) : written);
-    MissingListeners.warnings(rules.rules().rules(), configuration).forEach(LOG::warn);
+    MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
     var rewrites =
         RewriteRules.begin(
             administration,

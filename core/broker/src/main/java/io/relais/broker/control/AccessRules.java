@@ -99,6 +99,11 @@ public final class AccessRules {
     return inForce;
   }
 
+  /// The rules without the restriction that was given to [#begin].
+  public synchronized Rules asWritten() {
+    return written;
+  }
+
   public synchronized List<Rule> inForce() {
     return written.rules().stream().map(AccessRules::toApi).toList();
   }

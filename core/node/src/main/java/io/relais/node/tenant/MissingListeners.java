@@ -1,5 +1,6 @@
 package io.relais.node.tenant;
 
+import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
 import io.relais.broker.access.Rule;
@@ -7,9 +8,11 @@ import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.Origin;
+import io.relais.server.config.RuleConfiguration;
 import io.relais.server.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -88,6 +91,37 @@ public final class MissingListeners {
       }
     }
     return names;
+  }
+
+  /// Whether a running copy must refuse a change. Its restrictions follow from the listeners that
+  /// it started with, so they would not cover other listeners, or further missing ones.
+  ///
+  /// @param rules the access rules as they were written
+  public static boolean needsRestart(
+      Configuration start, Configuration next, TenantMembers members, List<Rule> rules) {
+    boolean dependsOnListeners =
+        !next.tenants().isEmpty()
+            || !members.isEmpty()
+            || rules.stream().anyMatch(rule -> rule.listener() != null);
+    return !missingIn(start).containsAll(missingIn(next))
+        || (dependsOnListeners && !tenantsOnlyByName(start).equals(tenantsOnlyByName(next)));
+  }
+
+  private static Set<String> missingIn(Configuration configuration) {
+    Set<String> missing = new TreeSet<>();
+    configuration.tenants().values().forEach(tenant -> missing.addAll(tenant.listeners()));
+    for (RuleConfiguration rule : configuration.authorization().rules()) {
+      if (rule.listener() != null) {
+        missing.add(rule.listener());
+      }
+    }
+    missing.removeAll(namesIn(configuration));
+    return missing;
+  }
+
+  private static Map<String, Boolean> tenantsOnlyByName(Configuration configuration) {
+    return configuration.listeners().stream()
+        .collect(toMap(ListenerConfiguration::name, ListenerConfiguration::tenantsOnly));
   }
 
   private static Origin originOf(Loaded loaded, String key) {

@@ -220,7 +220,9 @@ public final class ConfigurationLoader {
     Configuration whole = (Configuration) configuration;
     whole.authorization().warning().ifPresent(warnings::add);
     whole.warning().ifPresent(warnings::add);
-    TenantConfiguration.warning(whole.tenants(), whole.listeners()).ifPresent(warnings::add);
+    if (!whole.usesIsolatedCopy()) { // a copy may refuse these clients, and logs if it does
+      TenantConfiguration.warning(whole.tenants(), whole.listeners()).ifPresent(warnings::add);
+    }
     Optional.ofNullable(whole.authentication().jwt())
         .flatMap(JwtConfiguration::warning)
         .ifPresent(warnings::add);

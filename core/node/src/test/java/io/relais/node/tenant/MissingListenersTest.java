@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +53,7 @@ class MissingListenersTest {
     return load(yaml, List.of(DRILL), settings);
   }
 
-  private static Rule rule(Rule.Effect effect, String listener) {
+  private static Rule rule(Rule.Effect effect, @Nullable String listener) {
     return new Rule(effect, Rule.Action.ALL, "a", null, null, null, null, null, 2, null, listener);
   }
 
@@ -124,5 +125,34 @@ class MissingListenersTest {
             MissingListeners.restrict(
                 rules, drill(LISTENERS, "listeners.0.name=backend").configuration()))
         .isEqualTo(rules);
+  }
+
+  @Test
+  void a_change_of_the_listeners_that_restrictions_depend_on_needs_a_restart() {
+    String renamed = LISTENERS.replace("devices", "test");
+    String opened = LISTENERS.replace(", tenants-only: true", "");
+    List<Rule> stored = List.of(rule(Rule.Effect.DENY, "devices"));
+
+    assertThat(needsRestart(LISTENERS + BY_LISTENER, renamed + BY_LISTENER, List.of())).isTrue();
+    assertThat(needsRestart(LISTENERS + BY_USER, opened + BY_USER, List.of())).isTrue();
+    assertThat(needsRestart(LISTENERS, renamed, stored)).isTrue();
+    assertThat(needsRestart(LISTENERS, LISTENERS + RULE.replace("devices", "x"), stored)).isTrue();
+  }
+
+  @Test
+  void other_changes_need_no_restart() {
+    String missing = LISTENERS + BY_LISTENER.replace("devices", "gone");
+
+    assertThat(needsRestart(LISTENERS, LISTENERS.replace("devices", "test"), List.of())).isFalse();
+    assertThat(needsRestart(LISTENERS, LISTENERS + BY_LISTENER, List.of())).isFalse();
+    assertThat(needsRestart(missing, missing.replace("1884", "1885"), List.of())).isFalse();
+  }
+
+  private boolean needsRestart(String start, String next, List<Rule> rules) {
+    return MissingListeners.needsRestart(
+        load(start, List.of()).configuration(),
+        load(next, List.of()).configuration(),
+        members,
+        rules);
   }
 }

@@ -161,9 +161,13 @@ class BackupDrillTest {
           .filteredOn(topic -> mayPublish(copy, "gus", topic))
           .containsExactly("status");
     }
-    try (var copy = start("drill", "listeners.0.name=devices")) {
+    try (var copy = start("drill", "listeners.0.name=devices");
+        Api api = Api.ready(copy, Api.PASSWORD)) {
       MqttSocket device = copy.clients().connected(MQTT_5).subscribe("status", 1);
       assertThat(MqttSocket.text(device.receive())).isEqualTo("of acme");
+      String typo = Api.json("{'changes': {'tenants.acme': {'listeners': ['devicse']}}}");
+      assertThat(api.send("PATCH", "/api/v1/configuration", typo).is(400).body())
+          .contains("isolated copy");
     }
     Files.delete(folder.resolve("drill/isolated"));
     assertThatThrownBy(() -> start("drill"))
