@@ -3,6 +3,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
   workflow_call:
 permissions:
   contents: read
@@ -30,7 +32,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [modules, tools, cluster, faults, clients, servers, browser, install, lint]
+        suite: [modules, repository, compatibility, tools, cluster, faults, clients, servers, browser, install, lint, release]
+        exclude:
+          # The release suite runs only on the schedule, and when the release workflow calls this one for a tag.
+          - suite: ${{ github.event_name != 'schedule' && github.ref_type != 'tag' && 'release' || '' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     # The tests install servers from Debian 12, and boot hosts whose files cannot be on an overlay.

@@ -176,6 +176,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- This tag on a method overrides the tag of its class. -->
+          <excludedGroups>release</excludedGroups>
           <forkCount>3</forkCount>
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
@@ -225,6 +227,54 @@
                   <groups>lint</groups>
                   <forkedProcessTimeoutInSeconds>600</forkedProcessTimeoutInSeconds>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/lint</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>repository</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>repository</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>repository</groups>
+                  <forkedProcessTimeoutInSeconds>600</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/repository</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>compatibility</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compatibility</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>compatibility</groups>
+                  <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/compatibility</reportsDirectory>
                 </configuration>
               </execution>
             </executions>
@@ -321,6 +371,8 @@
                   <groups>clients</groups>
                   <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/clients</reportsDirectory>
+                  <!-- The longest class then starts early. -->
+                  <runOrder>alphabetical</runOrder>
                 </configuration>
               </execution>
             </executions>
@@ -345,6 +397,8 @@
                   <groups>servers</groups>
                   <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/servers</reportsDirectory>
+                  <!-- The longest class then starts early. -->
+                  <runOrder>alphabetical</runOrder>
                 </configuration>
               </execution>
             </executions>
@@ -395,6 +449,31 @@
                   <reportsDirectory>${project.build.directory}/failsafe-reports/install</reportsDirectory>
                   <!-- Classes that need no package then run while the packages are built, and the short ones come last. -->
                   <runOrder>alphabetical</runOrder>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <groups>release</groups>
+                  <excludedGroups combine.self="override"/>
+                  <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
+                  <reportsDirectory>${project.build.directory}/failsafe-reports/release</reportsDirectory>
                 </configuration>
               </execution>
             </executions>

@@ -71,7 +71,7 @@ END {
     suite = suites[i]
     if (tests[suite] > 0) {
       time = suite in ended ? " in " minutes(ended[suite] - began[suite]) : ""
-      printf "Suite %-8s %5d tests%s\n", suite, tests[suite], time
+      printf "Suite %-13s %5d tests%s\n", suite, tests[suite], time
     } else {
       not_run = not_run (not_run == "" ? "" : ", ") suite
     }

@@ -15,6 +15,7 @@ const server = await createServer({
   configFile: false,
   logLevel: "error",
   appType: "custom",
+  optimizeDeps: { noDiscovery: true }, // no browser loads the libraries, so bundling them would only cost time
   server: { middlewareMode: true, ws: false, watch: null },
 });
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,6 +107,7 @@ class CalendarTimeTest {
   }
 
   @Test
+  @Tag("modules")
   void ten_years_of_daily_corrections_do_not_add_up_in_old_times() {
     List<Event> events = new ArrayList<>();
 

@@ -8,6 +8,7 @@ import io.relais.protocol.SubscriptionFilter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ class QueueHeadTest {
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
+  @Tag("modules")
   void the_head_of_a_long_queue_costs_as_few_steps_as_that_of_a_short_one() throws MalformedPacket {
     var tables = new WatchedTables(RocksTables.open(folder, 8 << 20));
     State state = State.open(tables, new RecordedEffects(), restored -> {});

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// `-Drelais.rounds=1000` takes more rounds.
 @EnabledOnOs(OS.LINUX)
+@Tag("modules")
 class LeftoversTest {
   /// The JDK's own pools come and go.
   private static List<String> threads() {

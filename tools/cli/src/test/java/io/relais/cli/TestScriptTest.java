@@ -93,9 +93,9 @@ class TestScriptTest {
           --suite=browser,servers          | false | -Pservers,browser,without-default
           --suite browser --suite default  | false | -Pbrowser
           --suite lint                     | true  | -Plint,without-default
-          --all                            | true  | -Pservers,browser,lint
-          --skip default --all             | true  | -Pservers,browser,lint,without-default
-          --all --skip lint,servers        | false | -Pbrowser
+          --all                            | true  | -Pservers,browser,lint,release
+          --skip default --all             | true  | -Pservers,browser,lint,release,without-default
+          --all --skip lint,servers        | false | -Pbrowser,release
           """)
   void suites_are_maven_profiles_and_only_lint_runs_the_checkers(
       String arguments, boolean isChecked, String profiles)
@@ -140,7 +140,7 @@ class TestScriptTest {
   }
 
   @Test
-  void ci_runs_the_default_suite_before_it_installs_anything_and_only_once()
+  void ci_runs_the_default_suite_once_before_it_installs_anything_and_skips_the_release_suite()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     packages("one command -v one");
@@ -171,7 +171,7 @@ class TestScriptTest {
         100 [INFO] Building relais-broker 1.1.0      [9/47]
         200 [WARNING] a plugin complains
         at length
-        21000 [INFO] Tests run: 12, Failures: 0, Errors: 0, Skipped: 2, Time elapsed: 1 s -- in ATest
+        21000 [INFO] Tests run: 16, Failures: 1, Errors: 3, Skipped: 2, Time elapsed: 1 s -- in ATest
         62000 [INFO] --- failsafe:3.6.1:integration-test (browser) @ relais-system-tests ---
         63000 [ERROR] BTest.it_works
         expected: 1 [but was 2]
@@ -218,9 +218,9 @@ class TestScriptTest {
     assertThat(ran.out())
         .endsWith(
             """
-            Suite default      7 tests in 0:05
-            Suite browser      5 tests in 2:05
-            Suites not run: servers, lint. Use --suite NAME or --all to run them.
+            Suite default           7 tests in 0:05
+            Suite browser           5 tests in 2:05
+            Suites not run: servers, lint, release. Use --suite NAME or --all to run them.
             FAILED (exit code 1) after 2:15. Maven's output is in target/test.log.
             Relais: 10 passed, 2 failed, 0 skipped
             """);
@@ -485,6 +485,7 @@ class TestScriptTest {
         servers | real servers | %s
         browser | the dashboard | ntfy
         lint | the checkers |
+        release | slow variants |
         """
             .formatted(names));
     script(repository.resolve("testing/share-error-prone"), "#!/bin/sh\n");

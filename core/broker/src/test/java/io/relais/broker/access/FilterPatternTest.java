@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class FilterPatternTest {
   }
 
   @Test
+  @Tag("modules")
   void a_pattern_covers_a_filter_if_it_takes_in_all_of_its_topics() {
     for (String rule : FILTERS) {
       for (String filter : FILTERS) {
@@ -50,6 +52,7 @@ class FilterPatternTest {
   }
 
   @Test
+  @Tag("modules")
   void a_pattern_overlaps_a_filter_if_both_take_in_some_topic() {
     for (String rule : FILTERS) {
       for (String filter : FILTERS) {

@@ -17,9 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What an [ExternalLog] passes to its replica, while its server fails.
+@Tag("modules")
 class ExternalEntriesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -199,6 +200,7 @@ class PointReaderTest {
   }
 
   @Test
+  @Tag("modules")
   void random_payloads_give_valid_points_or_a_failure() {
     long seed = Long.getLong("relais.seed", 1);
     Random random = new Random(seed);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("modules")
 class AcmeCertificateTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -199,7 +200,6 @@ class AcmeCertificateTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  @Tag("modules")
   void a_week_of_faults_wastes_no_certificate(int seed) throws Exception {
     var random = new SplittableRandom(seed);
     authority.delay = Duration.ofMinutes(4);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -211,6 +212,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
+  @Tag("modules")
   void at_the_limit_the_devices_that_were_there_first_stay() {
     for (int i = 0; i < Inventory.DEVICES_MAX; i++) {
       publish("homeassistant/sensor/p" + i + "/config", PROBE, false);

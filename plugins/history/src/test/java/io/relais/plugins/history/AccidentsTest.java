@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// No mistake, wrong clock or power cut may cost three years of readings.
+@Tag("modules")
 class AccidentsTest {
   private static final int DAYS = 1_095;
 

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Runs years of random events in virtual time against a real file, and compares its answers with
 /// those of the [HistoryModel]. `-Drelais.seed=N` chooses the first seed, and `-Drelais.seeds=N`
 /// how many run. Odd seeds use the tables that small measurements share.
+@Tag("modules")
 class YearsOfHistoryTest {
   private static final int EVENTS = 33;
   private static final List<String> SITES = List.of("home", "barn");

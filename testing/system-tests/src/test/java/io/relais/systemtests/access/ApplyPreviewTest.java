@@ -14,6 +14,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class ApplyPreviewTest {
   }
 
   @Test
+  @Tag("tools")
   void a_thousand_tenants_can_be_declared_and_changed() throws IOException {
     String users = thousand(i -> user("pump-" + i, "customer-" + i));
 

@@ -17,10 +17,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Writes `docs/metrics.md` from what a node with one of everything shows to Prometheus.
+@Tag("repository")
 class MetricsPageTest {
   private static final Path PAGE = Path.of("../../docs/metrics.md");
   private static final String WRITE = "./relais test MetricsPageTest -Drelais.write=true";

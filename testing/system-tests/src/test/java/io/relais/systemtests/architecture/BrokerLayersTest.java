@@ -13,9 +13,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The packages of the broker follow the path of a message, and each uses only lower layers.
+@Tag("repository")
 class BrokerLayersTest {
   private static final String BROKER = "io.relais.broker";
 

@@ -30,9 +30,11 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Conventions of CONTRIBUTING.md that hold for every class.
+@Tag("repository")
 class ConventionsTest {
   /// What scripts start, and what libraries find as services.
   private static final List<String> ENTRY_POINTS =

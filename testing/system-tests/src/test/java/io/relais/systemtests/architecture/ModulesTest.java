@@ -28,11 +28,13 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Which module may know which: the table of ARCHITECTURE.md.
+@Tag("repository")
 class ModulesTest {
   /// The package `server.config` is in the module `node`. Released programs know it by this name.
   private static final String[] KERNEL = {

@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Anybody can write a sink as good as the built-in ones.
+@Tag("repository")
 class PublishedInterfaceTest {
   private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");
 

@@ -19,10 +19,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The only static state is constants: final fields whose values are deeply immutable.
 /// `static-state.txt` lists and explains the exceptions.
+@Tag("repository")
 class StaticStateTest {
   /// Library types that are immutable, or whose state passes no data between their users.
   private static final Pattern CONSTANT_TYPE =

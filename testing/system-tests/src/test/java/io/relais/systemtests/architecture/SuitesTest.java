@@ -13,21 +13,26 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Every test of every module runs in exactly one suite, and CI runs every suite.
+/// Every test of every module runs in exactly one suite, and a workflow runs every suite.
 ///
 /// The tests are read as formatted source code, because this module does not depend on the test
 /// classes of the others.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("repository")
 class SuitesTest {
   private static final String SYSTEM_TESTS = "testing/system-tests/";
 
   /// The suite for the slow tests of all other modules.
   private static final String MODULES = "modules";
+
+  /// The only tag that a method may have in addition to the tag of its class, which it overrides.
+  private static final String RELEASE = "release";
 
   /// Classes with test methods that no suite runs directly. The fuzz tests inherit from
   /// `FuzzTarget`, and `record-release` runs `SampleWriter`.
@@ -37,7 +42,9 @@ class SuitesTest {
       Pattern.compile("(?m)^ *@(\\w*Test|Test(Factory|Template)|EachVersion|SinceVersion311)\\b");
   private static final Pattern ANY_TAG = Pattern.compile("(?m)^ *@([\\w.]+\\.)?Tags?\\(.*");
   private static final Pattern TAG = Pattern.compile("(?m)^(?:  )?@Tag\\(\"([^\"]*)\"\\)$");
-  private static final Pattern CLASS_TAG = Pattern.compile("(?m)^@Tag\\(");
+  private static final Pattern CLASS_TAG = Pattern.compile("(?m)^@Tag\\(.*");
+  private static final Pattern METHOD_TAG_NOT_RELEASE =
+      Pattern.compile("(?m)^  @Tag\\((?!\"" + RELEASE + "\")");
 
   /// Two tags with no body of a method or class between them.
   private static final Pattern TAGGED_TWICE =
@@ -53,7 +60,7 @@ class SuitesTest {
     for (String line : read("testing/suites.txt").lines().toList()) {
       if (!line.startsWith("#")) {
         String[] columns = line.split(" *\\| *", -1);
-        suites.put(columns[0], List.of(columns[2].split(" ")));
+        suites.put(columns[0], matches("(\\S+)", columns[2]));
       }
     }
     Path root = Commands.inRepository("");
@@ -100,6 +107,16 @@ class SuitesTest {
         .contains(problem);
   }
 
+  @Test
+  void the_release_tag_of_a_method_overrides_the_tag_of_its_class() throws IOException {
+    String source = "@Tag(\"install\")\nclass A {\n  @Tag(\"release\")";
+
+    assertThat(problems(SYSTEM_TESTS + "ATest.java", source)).isEmpty();
+    assertThat(read(SYSTEM_TESTS + "pom.xml"))
+        .containsOnlyOnce("<excludedGroups>release</excludedGroups>")
+        .containsPattern("<groups>release</groups>\\s*<excludedGroups combine.self=\"override\"/>");
+  }
+
   private List<String> problems(String file, String text) {
     List<String> problems = new ArrayList<>();
     List<String> tags = tags(text);
@@ -111,7 +128,10 @@ class SuitesTest {
     if (ANY_TAG.matcher(text).results().count() != tags.size()) {
       problems.add("write @Tag(\"SUITE\") on its own line, on the class or on one of its members");
     }
-    if ((CLASS_TAG.matcher(text).find() && tags.size() > 1) || TAGGED_TWICE.matcher(text).find()) {
+    long classTags = CLASS_TAG.matcher(text).results().count();
+    if (classTags > 1
+        || (classTags == 1 && METHOD_TAG_NOT_RELEASE.matcher(text).find())
+        || TAGGED_TWICE.matcher(text).find()) {
       problems.add("a test is in two suites");
     }
     for (String tag : tags) {
@@ -133,7 +153,8 @@ class SuitesTest {
     String profile =
         "(?s)<profile>(?:(?!<profile>).)*?<id>(\\w+)</id>\\s*<build>\\s*<plugins>\\s*<plugin>\\s*"
             + "<artifactId>maven-failsafe-plugin.*?<id>\\1</id>.*?<goal>verify</goal>.*?"
-            + "<groups>\\1</groups>\\s*<forkedProcessTimeoutInSeconds>.*?failsafe-reports/\\1<";
+            + "<groups>\\1</groups>\\s*(?:<excludedGroups[^>]*>\\s*)?"
+            + "<forkedProcessTimeoutInSeconds>.*?failsafe-reports/\\1<";
     List<String> systemSuites =
         suites.keySet().stream().filter(name -> !name.equals(MODULES)).toList();
 

@@ -10,9 +10,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Logic gets its clock from its creator. The lists in `system-clock` only shrink.
+@Tag("repository")
 class SystemClockTest {
   private static final Pattern READING =
       Pattern.compile(

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Holds the statements of the standards, the tests and the marks in code together.
+@Tag("repository")
 class ConformanceLedgerTest {
   static final String WRITE = "./relais test ConformanceLedgerTest -Drelais.write=true";
 

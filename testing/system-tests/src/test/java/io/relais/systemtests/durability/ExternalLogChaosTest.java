@@ -50,6 +50,7 @@ class ExternalLogChaosTest {
   private String name = ""; // of the current cluster's log
 
   @Test
+  @Tag("release")
   void kafka_loses_nothing_when_the_leader_of_the_topic_dies() throws Exception {
     String controller = "controller.quorum.voters=1@127.0.0.1:";
     try (var first = RealServer.kafka(folder("k1"));

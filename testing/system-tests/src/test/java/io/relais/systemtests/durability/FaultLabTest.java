@@ -27,10 +27,20 @@ class FaultLabTest {
 
   @Test
   void the_cluster_survives_the_recorded_rounds() {
+    replay("seeds.txt");
+  }
+
+  @Test
+  @Tag("release")
+  void the_cluster_survives_a_round_of_the_other_faults() {
+    replay("release-seeds.txt");
+  }
+
+  private void replay(String seeds) {
     Path run = home.resolve("run");
 
     String live =
-        lab(PASSED, "--output=" + run, "--replay=../../testing/lab/seeds.txt", "--patience=120");
+        lab(PASSED, "--output=" + run, "--replay=../../testing/lab/" + seeds, "--patience=120");
     String recorded = lab(PASSED, "--check=" + run.resolve("history.txt"));
 
     assertThat(live).contains(recorded);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The manager with the real Terraform, which creates Debian hosts in network namespaces.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
-@Tag("install")
+@Tag("release")
 class CloudGroupTest {
   @AutoClose private Shell shell;
   private Path home;

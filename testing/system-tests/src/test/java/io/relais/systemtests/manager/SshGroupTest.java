@@ -161,6 +161,7 @@ class SshGroupTest {
   }
 
   @Test
+  @Tag("release")
   void a_host_gets_docker_and_runs_relais_and_then_mosquitto() throws IOException {
     try (Hosts hosts = Hosts.start(1)) {
       Hosts.Host host = hosts.host(0);

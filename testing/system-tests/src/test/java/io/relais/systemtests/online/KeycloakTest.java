@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// The example of docs/single-sign-on.md, with the defaults of Keycloak.
-@Tag("servers")
+@Tag("release")
 class KeycloakTest {
   private static final String USER =
       "{'id': '%1$s', 'username': '%1$s', 'enabled': true, 'email': '%1$s@example.com', 'firstName': 'a', 'lastName': 'b', 'credentials': [{'type': 'password', 'value': 'secret'}], 'groups': ['mqtt-admins'], 'realmRoles': ['maintenance']}";

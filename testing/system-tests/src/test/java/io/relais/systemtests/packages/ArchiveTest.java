@@ -247,6 +247,7 @@ class ArchiveTest {
   }
 
   @Test
+  @Tag("release")
   void a_second_build_gives_the_same_small_archive(@TempDir Path elsewhere) throws IOException {
     Path first = Packages.small();
 

@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Runs the packages for arm64 under qemu, as the processor of a Raspberry Pi 4. They get only the
 /// system libraries of their image.
-@Tag("install")
+@Tag("release")
 class Arm64Test {
   private static final String PASSWORD = "secret-of-the-test";
 

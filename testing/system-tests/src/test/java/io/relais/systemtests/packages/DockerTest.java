@@ -89,6 +89,7 @@ class DockerTest {
   }
 
   @Test
+  @Tag("release")
   void compose_gives_a_cluster_whose_nodes_are_healthy_only_with_a_majority() throws IOException {
     String password = lastLine(host.run(documented("install", "A cluster of three")));
     ctl("relais-cluster-n1-1", password, "users add sensor");
@@ -117,6 +118,7 @@ class DockerTest {
 
   /// Does what the Supervisor of Home Assistant does with a local app.
   @Test
+  @Tag("release")
   void the_app_for_home_assistant_is_built_started_and_restored(@TempDir Path folder)
       throws IOException {
     InstallTest.download(host, Packages.built("--home-assistant"));

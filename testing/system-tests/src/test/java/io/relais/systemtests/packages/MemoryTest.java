@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class MemoryTest {
   }
 
   @Test
+  @Tag("faults")
   void a_node_with_the_smallest_heap_opens_more_subscriptions_than_it_would_accept() {
     // Together they count as 36 MB, and two fifths of the smaller heap are 26 MB.
     String topic = "x".repeat(60_000);

@@ -29,8 +29,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// The image and the pod of the chart, on one host with Podman.
-@Tag("install")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class PodmanTest {
   /// The default folder is on an overlay, which Podman cannot use.
   private static final String PODMAN =

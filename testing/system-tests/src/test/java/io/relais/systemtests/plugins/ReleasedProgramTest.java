@@ -19,10 +19,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A program that embeds `relais-server` as the release ee8dce79 allowed.
+@Tag("compatibility")
 class ReleasedProgramTest {
   @Test
   void it_compiles_and_runs_and_its_policy_outlasts_a_change_of_the_rules(@TempDir Path folder)

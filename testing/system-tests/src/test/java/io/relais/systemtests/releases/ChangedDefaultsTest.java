@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// New installations get a changed default, and the data of earlier releases keeps the old one.
+@Tag("compatibility")
 class ChangedDefaultsTest {
   private static final String SETTING = "mqtt.maintenance-reason-codes";
   private static final String SYNC_INTERVAL = "mqtt.sync-interval";

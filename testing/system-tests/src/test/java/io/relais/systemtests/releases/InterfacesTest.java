@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// With `-Drelais.release=NAME -Drelais.checkout=DIRECTORY`, the test first records the build in
 /// that checkout as a release.
+@Tag("compatibility")
 class InterfacesTest {
   static final Path RELEASES = Path.of("src/test/resources/releases");
   private static final String RECORDED = "interfaces.txt";

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A Java program that was written against a release works with this build.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("compatibility")
 class JavaApiTest {
   private static final String RELEASES = "io.relais.systemtests.releases.InterfacesTest#releases";
 

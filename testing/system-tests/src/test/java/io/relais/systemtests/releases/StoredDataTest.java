@@ -35,6 +35,7 @@ class StoredDataTest {
 
   @ParameterizedTest
   @MethodSource(SAMPLES + "nodes")
+  @Tag("compatibility")
   void a_directory_opens_after_a_kill(Sample sample) throws IOException {
     sample.unpack(cluster.home());
     Map<Path, String> before = Contents.files(data);
@@ -48,6 +49,7 @@ class StoredDataTest {
 
   @ParameterizedTest
   @MethodSource(SAMPLES + "backups")
+  @Tag("compatibility")
   void a_backup_is_restored(Sample sample) throws IOException {
     cluster.run(
         sample.withPassphrase("store", "restore", sample.backup().toString(), data.toString()));
@@ -58,6 +60,7 @@ class StoredDataTest {
 
   @ParameterizedTest
   @MethodSource(SAMPLES + "nodes")
+  @Tag("compatibility")
   void an_export_is_imported(Sample sample) throws IOException {
     cluster.run("store", "import", data.toString(), "--input", sample.export().toString());
     sample.copySecretKey(data);

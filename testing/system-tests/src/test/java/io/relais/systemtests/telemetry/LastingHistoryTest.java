@@ -73,6 +73,7 @@ class LastingHistoryTest {
   }
 
   @Test
+  @Tag("faults")
   void an_operator_is_warned_of_a_shorter_retention_and_corrects_the_past() throws IOException {
     try (EmbeddedRelais relais = start();
         Api api = Api.ready(relais, Api.PASSWORD)) {
@@ -105,6 +106,7 @@ class LastingHistoryTest {
   }
 
   @Test
+  @Tag("faults")
   void qos_0_causes_no_sync_until_a_query_needs_it() {
     try (EmbeddedRelais relais = start("mqtt.sync-interval=10m");
         Api api = Api.ready(relais, Api.PASSWORD);
