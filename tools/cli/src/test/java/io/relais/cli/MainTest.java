@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ class MainTest {
         "bench",
         "completion"
       })
+  @Tag("modules")
   void every_command_is_listed_and_has_help(String command) {
     assertThat(Ran.relais("--help").out()).contains("\n  " + command + " ");
 

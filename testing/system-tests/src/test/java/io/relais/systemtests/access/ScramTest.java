@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -311,6 +312,7 @@ class ScramTest {
   }
 
   @Test
+  @Tag("tools")
   void the_commands_add_a_user_and_publish_as_it() throws Exception {
     Api.ready(relais).close();
     MqttSocket watcher = relais.clients().connected(MQTT_5).subscribe("t", 1);

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -78,6 +79,7 @@ class TenantIsolationTest {
   }
 
   @Test
+  @Tag("cluster")
   void nothing_crosses_on_three_nodes() throws Exception {
     try (var cluster = new MemoryCluster(56, SETTINGS)) {
       run(cluster::node);

@@ -150,6 +150,7 @@ class NotificationsTest {
   }
 
   @Test
+  @Tag("faults")
   void a_sentence_waits_through_an_outage_and_no_restart_repeats_it(@TempDir Path data) {
     restart("store=disk", "data=" + data);
     services.isDown = true;

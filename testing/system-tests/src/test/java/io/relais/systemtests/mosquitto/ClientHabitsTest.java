@@ -25,6 +25,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What devices and tools do, and mosquitto lets them do.
@@ -74,6 +75,7 @@ class ClientHabitsTest {
   }
 
   @Test
+  @Tag("faults")
   void a_client_lives_as_long_as_it_reads() throws IOException {
     try (var relais = EmbeddedRelais.start()) {
       MqttSocket mourner = relais.clients().connected(MQTT_5).subscribe("will", 0);

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,6 +138,7 @@ class NamedQueueTest {
   }
 
   @Test
+  @Tag("faults")
   void unacknowledged_messages_do_not_stay_on_the_heap(@TempDir Path data) {
     try (var process =
             RelaisProcess.start(Map.of("_JAVA_OPTIONS", "-Xmx80m"), "store=disk", "data=" + data);

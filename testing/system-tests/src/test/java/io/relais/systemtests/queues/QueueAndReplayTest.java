@@ -24,6 +24,7 @@ import io.relais.testkit.RelaisProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -166,6 +167,7 @@ class QueueAndReplayTest {
   }
 
   @Test
+  @Tag("faults")
   void both_continue_after_a_kill_an_export_and_an_import(@TempDir Path folder) throws Exception {
     Path data = folder.resolve("data");
     try (var process = RelaisProcess.start("store=disk", "data=" + data, STREAM);

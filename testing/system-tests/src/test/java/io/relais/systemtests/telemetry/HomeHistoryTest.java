@@ -237,6 +237,7 @@ class HomeHistoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"csv", "parquet"})
+  @Tag("tools")
   void whatever_is_exported_is_imported_as_it_was_and_only_once(String format) throws IOException {
     List<String> pieces =
         List.of(

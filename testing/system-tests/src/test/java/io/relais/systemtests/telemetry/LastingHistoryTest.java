@@ -145,6 +145,7 @@ class LastingHistoryTest {
   }
 
   @Test
+  @Tag("faults")
   void points_that_the_disk_has_lost_from_the_log_are_reported_at_the_start() throws IOException {
     Path file = data.resolve("history/history.duckdb");
     Path log = data.resolve("history/history.duckdb.wal");
