@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 /// digest. Only reports from after the start of this node count. Otherwise, nodes that restart
 /// together could each be outvoted by the earlier runs of the others.
 ///
+/// An outvoted node is declared wrong only when its own digest is in the log. The node stops then,
+/// and the others need that digest to raise an alarm.
+///
 /// Owner: the applier. Any thread may call [#differing]. Limits: it remembers [#KEPT] entries.
 final class ReplicaCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
@@ -37,6 +40,8 @@ final class ReplicaCheck {
     final Report own;
     final Map<String, Long> others = new TreeMap<>();
     boolean isReported; // or owed
+    boolean isInLog; // the report of this node
+    List<String> contradicting = List.of(); // a majority, or empty
 
     Applied(Report own) {
       this.own = own;
@@ -90,12 +95,21 @@ final class ReplicaCheck {
   /// @return the majority that contradicts this node. Empty if there is none
   List<String> onReport(String from, Report report, boolean isRecent) {
     Applied applied = recent.get(report.index);
-    if (!isRecent || applied == null || from.equals(node)) {
+    if (applied == null) {
       return List.of();
     }
+    if (from.equals(node)) {
+      applied.isInLog |= report.equals(applied.own);
+    } else if (isRecent) {
+      compare(applied, from, report);
+    }
+    return applied.isInLog ? applied.contradicting : List.of();
+  }
+
+  private void compare(Applied applied, String from, Report report) {
     applied.others.put(from, report.digest);
     if (report.digest == applied.own.digest) {
-      return List.of();
+      return;
     }
     if (!differing().contains(from)) {
       LOG.error(
@@ -114,7 +128,9 @@ final class ReplicaCheck {
             .filter(judges::contains)
             .toList();
     // At least two, because one node alone proves nothing.
-    return same.size() > Math.max(1, judges.size() / 2) ? same : List.of();
+    if (same.size() > Math.max(1, judges.size() / 2)) {
+      applied.contradicting = same;
+    }
   }
 
   /// See [ClusterView#differing].

@@ -35,6 +35,7 @@ class ReplicaCheckTest {
   @Test
   void a_node_is_wrong_if_a_majority_has_the_same_other_digest() {
     voters = Set.of("n1", "n2", "n3", "n4", "n5");
+    check.onReport("n1", OWN, true);
     check.onReport("non-voting", OTHER, true);
     check.onReport("n2", OTHER, true);
     assertThat(check.onReport("n3", OTHER, true)).isEmpty();
@@ -43,7 +44,24 @@ class ReplicaCheckTest {
   }
 
   @Test
+  void an_outvoted_node_is_wrong_only_after_the_others_have_got_its_digest() {
+    check.onReport("n2", OTHER, true);
+    assertThat(check.onReport("n3", OTHER, true)).isEmpty();
+
+    assertThat(check.onReport("n1", check.nextReport(), true)).containsExactly("n2", "n3");
+  }
+
+  @Test
+  void a_digest_that_a_node_reported_while_it_joined_need_not_be_reported_again() {
+    check.onReport("n1", OWN, false);
+    check.onReport("n2", OTHER, true);
+
+    assertThat(check.onReport("n3", OTHER, true)).containsExactly("n2", "n3");
+  }
+
+  @Test
   void nobody_is_wrong_if_all_differ() {
+    check.onReport("n1", OWN, true);
     check.onReport("n2", OTHER, true);
 
     assertThat(check.onReport("n3", new Report(1, 777), true)).isEmpty();

@@ -52,9 +52,7 @@ class SickNodeTest {
 
     assertThat(wrong.awaitEnd(TIMEOUT)).isEqualTo(1);
     assertThat(wrong.output()).contains("the data of this node differs from the data of n2 and n3");
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> cluster.alarms("n2").contains("the data on n1 has diverged"));
+    cluster.awaitAlarm("n2", "the data on n1 has diverged");
     cluster.kill("n2");
     cluster.launch("n1", ALL);
     cluster.awaitOutput("n1", "Not running: [n2]");
