@@ -8,7 +8,6 @@ import io.relais.broker.Broker;
 import io.relais.broker.control.Revisions;
 import io.relais.cluster.Store;
 import io.relais.node.secrets.Keyring;
-import io.relais.node.tenant.MissingListeners;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationSchema;
 import io.relais.server.config.Effect;
@@ -17,6 +16,7 @@ import io.relais.server.config.KnownKey;
 import io.relais.server.config.LimitsConfiguration;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.Origin;
+import io.relais.server.config.RecordedTenants;
 import io.relais.server.config.Setting;
 import io.relais.server.config.SettingSecrets;
 import io.relais.server.config.Spelling;
@@ -60,6 +60,7 @@ final class LiveConfiguration implements RunningConfiguration {
 
   private final Loaded start;
   private final ConfigurationSchema schema;
+  private final RecordedTenants recorded;
   private final Keyring keyring;
   private final Node node;
   private final Broker broker;
@@ -72,6 +73,7 @@ final class LiveConfiguration implements RunningConfiguration {
   LiveConfiguration(StartupConfiguration startup, Keyring keyring, Node node, Listeners listeners) {
     this.start = startup.loaded();
     this.schema = start.schema();
+    this.recorded = startup.recorded();
     this.wanted = start;
     this.stored = startup.stored();
     this.rejectionReason = startup.conflict();
@@ -364,7 +366,7 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
-      change(wanted, wanted.withStored(next), next);
+      change(wanted, wanted.withStored(next, recorded), next);
       node.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
@@ -377,11 +379,10 @@ final class LiveConfiguration implements RunningConfiguration {
       throws ConfigRejectedException {
     Loaded loaded;
     try {
-      loaded = sources.withStored(next);
+      loaded = sources.withStored(next, recorded);
     } catch (InvalidConfiguration e) {
       throw new ConfigRejectedException(e);
     }
-    refuseIfIsolationNeedsRestart(loaded.configuration());
     Loaded base = wanted;
     List<ConfigurationChange> changes = changes(base, loaded);
     return new Plan() {
@@ -402,22 +403,6 @@ final class LiveConfiguration implements RunningConfiguration {
         afterChange.run();
       }
     };
-  }
-
-  private void refuseIfIsolationNeedsRestart(Configuration next) throws ConfigRejectedException {
-    if (node.isIsolated()
-        && MissingListeners.needsRestart(
-            start.configuration(),
-            next,
-            node.tenantMembers(),
-            node.controls().rules().asWritten().rules())) {
-      throw new ConfigRejectedException(
-          List.of(
-              new FieldError(
-                  "listeners",
-                  "of an isolated copy decide what its tenants and access rules allow. Name only"
-                      + " listeners that exist, and restart the node to change their names or tenants-only")));
-    }
   }
 
   private List<ConfigurationChange> changes(Loaded from, Loaded to) {
@@ -445,10 +430,12 @@ final class LiveConfiguration implements RunningConfiguration {
     if (wanted != base) {
       throw new IOException("somebody else changed the configuration at the same time; try again");
     }
-    // A new listener must not accept clients before it has its tenant.
+    // A new listener must not accept clients before it has its tenant, or on an isolated copy, the
+    // deny rules of the listener that it replaces.
     boolean holds =
         !broker.holdsClients()
-            && !TenantsFeature.areSame(next.configuration(), base.configuration());
+            && (node.isIsolated()
+                || !TenantsFeature.areSame(next.configuration(), base.configuration()));
     if (holds) {
       broker.holdClients(true);
     }
@@ -477,7 +464,7 @@ final class LiveConfiguration implements RunningConfiguration {
     broker.change(Settings.broker(next, broker.administration().store()));
     Stores.setSyncInterval(broker.administration().store(), to);
     QueuesAndStreams.follow(to, broker.administration());
-    node.controls().rules().change(Settings.rules(to), rulesOrigin(next));
+    node.controls().rules().change(Settings.rules(to), rulesOrigin(next), node.ruleRestriction(to));
     node.controls().rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
     changeFeatures.run();
     if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {

@@ -7,6 +7,7 @@ import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.DecoySalts;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Rehashing;
+import io.relais.broker.access.Rule;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.DocumentStore;
@@ -43,7 +44,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -221,11 +222,8 @@ public final class Node implements ListenerStatus, AutoCloseable {
     features.start(Isolation::new, context);
     features.start(unused -> new ClockWatch(context, controls().bans()), context);
     context.metrics(backups::measure);
-    Set<String> tenantsOnly =
-        isIsolated ? MissingListeners.tenantsOnly(startup.loaded(), tenantMembers) : Set.of();
     features.start(
-        unused -> new TenantsFeature(context, tenantMembers, controls().rules(), tenantsOnly),
-        context);
+        unused -> new TenantsFeature(context, tenantMembers, controls().rules()), context);
     features.start(PermissionsFeature::new, context);
     for (FeatureFactory<?> factory : factories) {
       features.start(factory, context);
@@ -282,6 +280,11 @@ public final class Node implements ListenerStatus, AutoCloseable {
     ready = true;
   }
 
+  /// How this node tightens the access rules while it has this configuration.
+  UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
+    return written -> isIsolated ? MissingListeners.restrict(written, configuration) : written;
+  }
+
   /// Ends clients, bridges and sources. The rest of the node runs until [#close].
   public void closeClients() throws InterruptedException {
     ready = false;
@@ -309,7 +312,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
             administration,
             Settings.rules(configuration),
             LiveConfiguration.rulesOrigin(loaded),
-            written -> isIsolated ? MissingListeners.restrict(written, configuration) : written);
+            ruleRestriction(configuration));
     MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
     var rewrites =
         RewriteRules.begin(

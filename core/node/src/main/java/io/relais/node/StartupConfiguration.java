@@ -3,8 +3,10 @@ package io.relais.node;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.cluster.Store;
 import io.relais.node.secrets.Keyring;
+import io.relais.node.tenant.TenantMembers;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Loaded;
+import io.relais.server.config.RecordedTenants;
 import io.relais.server.config.Stored;
 import java.io.IOException;
 import java.util.List;
@@ -17,9 +19,14 @@ import org.slf4j.LoggerFactory;
 /// The configuration at the start of a node, and the files and services that it needs.
 ///
 /// @param stored the values that the API has set
+/// @param recorded only for an isolated copy
 /// @param conflict why this node cannot apply them; null: it can
 record StartupConfiguration(
-    Loaded loaded, Stored stored, @Nullable String conflict, AuthenticationSources sources) {
+    Loaded loaded,
+    Stored stored,
+    RecordedTenants recorded,
+    @Nullable String conflict,
+    AuthenticationSources sources) {
   private static final Logger LOG = LoggerFactory.getLogger(StartupConfiguration.class);
 
   /// Adds the values that the API has set. In a cluster, they may come from another node and not
@@ -46,19 +53,27 @@ record StartupConfiguration(
           key,
           given.schema().problemWithSharing(key));
     }
+    RecordedTenants recorded =
+        given.configuration().usesIsolatedCopy()
+            ? TenantMembers.recordedIn(store.documents())
+            : RecordedTenants.NONE;
     try {
-      Loaded loaded = stored == Stored.NONE ? given : given.withStored(stored);
-      StartupConfiguration startup = open(loaded, stored, null, first, opener, features);
-      if (stored != Stored.NONE) {
-        tell(given, loaded, stored, options);
-      }
+      Loaded loaded =
+          stored == Stored.NONE && !recorded.hasMembers()
+              ? given
+              : given.withStored(stored, recorded);
+      var startup =
+          new StartupConfiguration(
+              loaded, stored, recorded, null, open(loaded, first, opener, features));
+      tell(given, loaded, stored, options);
       return startup;
     } catch (IOException | InvalidConfiguration e) {
       if (stored == Stored.NONE || !store.isShared() || checksClientsOnlyWith(stored, given)) {
         throw e;
       }
       LOG.warn(LiveConfiguration.CONFIG_REJECTED_WARNING, stored.revision(), e.getMessage());
-      return open(given, stored, e.getMessage(), first, opener, features);
+      return new StartupConfiguration(
+          given, stored, recorded, e.getMessage(), open(given, first, opener, features));
     }
   }
 
@@ -72,10 +87,8 @@ record StartupConfiguration(
                     || key.startsWith("authentication.http.") && own.http() == null);
   }
 
-  private static StartupConfiguration open(
+  private static AuthenticationSources open(
       Loaded loaded,
-      Stored stored,
-      @Nullable String conflict,
       List<AuthenticationSource> first,
       SourceOpener opener,
       List<FeatureFactory<?>> features)
@@ -85,8 +98,7 @@ record StartupConfiguration(
         file.run();
       }
     }
-    var sources = new AuthenticationSources(first, opener, loaded.configuration());
-    return new StartupConfiguration(loaded, stored, conflict, sources);
+    return new AuthenticationSources(first, opener, loaded.configuration());
   }
 
   private static void tell(Loaded given, Loaded loaded, Stored stored, NodeOptions options) {

@@ -44,20 +44,8 @@ final class TenantsFeature implements Feature {
   private final AccessControl access;
   private final Store store;
   private final TenantMembers members;
-  private final Set<String> alsoTenantsOnly;
 
-  /// @param alsoTenantsOnly see `MissingListeners.tenantsOnly`
-  TenantsFeature(
-      FeatureContext context,
-      TenantMembers members,
-      AccessRules rules,
-      Set<String> alsoTenantsOnly) {
-    this.alsoTenantsOnly = alsoTenantsOnly;
-    if (!alsoTenantsOnly.isEmpty()) {
-      LOG.warn(
-          "This isolated copy may lack listeners of the original node, so it refuses clients without a tenant on {}. To let them see all tenants, set tenants-only to false, as in --set listeners.0.tenants-only=false",
-          String.join(", ", alsoTenantsOnly));
-    }
+  TenantsFeature(FeatureContext context, TenantMembers members, AccessRules rules) {
     access = context.broker().access();
     store = context.broker().store();
     this.members = members;
@@ -85,20 +73,15 @@ final class TenantsFeature implements Feature {
 
   /// Whether clients get the same tenants in both configurations.
   static boolean areSame(Configuration one, Configuration other) {
-    return settings(one, false, Tenancy.RecordedMembers.NONE, Set.of())
-        .equals(settings(other, false, Tenancy.RecordedMembers.NONE, Set.of()));
+    return settings(one, false, Tenancy.RecordedMembers.NONE)
+        .equals(settings(other, false, Tenancy.RecordedMembers.NONE));
   }
 
   private static Tenancy.Settings settings(
-      Configuration configuration,
-      boolean evicts,
-      Tenancy.RecordedMembers recorded,
-      Set<String> alsoTenantsOnly) {
+      Configuration configuration, boolean evicts, Tenancy.RecordedMembers recorded) {
     return new Tenancy.Settings(
         tenants(configuration, evicts),
-        listeners(
-            configuration,
-            listener -> listener.tenantsOnly() || alsoTenantsOnly.contains(listener.name())),
+        listeners(configuration, ListenerConfiguration::tenantsOnly),
         listeners(configuration, ListenerConfiguration::useUsernameAsClientId),
         recorded);
   }
@@ -123,7 +106,7 @@ final class TenantsFeature implements Feature {
         limits.queueFull() == QueueFull.DROP_OLDEST
             && EVICTION.resolve(limits.tenantEviction(), store)
             && store.format() >= ClusterFormats.FIFTH;
-    Tenancy.Settings wanted = settings(configuration, evicts, members, alsoTenantsOnly);
+    Tenancy.Settings wanted = settings(configuration, evicts, members);
     return wanted.equals(access.tenancy().settings())
         ? CompletableFuture.completedFuture(true)
         : access.setTenancy(wanted);

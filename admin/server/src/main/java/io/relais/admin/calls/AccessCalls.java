@@ -114,7 +114,7 @@ public final class AccessCalls {
             Role.OPERATOR,
             "List the access rules for publishing and subscribing")
         .givesArrayOf(Rule.class)
-        .handler(call -> rules.inForce());
+        .handler(call -> rules.list());
     operations
         .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all access rules")
         .takes(Rule[].class)
@@ -318,7 +318,7 @@ public final class AccessCalls {
   // ---- rules
 
   private void setRules(Call call) {
-    List<Rule> before = rules.inForce();
+    List<Rule> before = rules.list();
     List<Rule> wanted = Arrays.asList(call.body(Rule[].class));
     rules.set(wanted);
     audit.note(call, before, wanted);

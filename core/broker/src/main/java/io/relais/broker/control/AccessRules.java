@@ -25,7 +25,7 @@ public final class AccessRules {
   private static final String OF_MESSAGES = "applies to messages, not to connecting; leave it out";
 
   private final Administration broker;
-  private final UnaryOperator<List<io.relais.broker.access.Rule>> restriction;
+  private UnaryOperator<List<io.relais.broker.access.Rule>> restriction;
   private @Nullable String origin;
   private Rules written;
   private Rules inForce;
@@ -64,15 +64,20 @@ public final class AccessRules {
 
   public synchronized void refresh() {
     if (origin == null) {
-      change(written, null);
+      change(written, null, restriction);
     }
   }
 
   /// Applies the rules of a new configuration, see [#begin].
-  public synchronized void change(Rules configured, @Nullable String nowFrom) {
+  public synchronized void change(
+      Rules configured,
+      @Nullable String nowFrom,
+      UnaryOperator<List<io.relais.broker.access.Rule>> restriction) {
+    this.restriction = restriction;
     Rules next = nowFrom == null ? new Rules(stored()) : configured;
     origin = nowFrom;
-    if (!next.rules().equals(written.rules())) {
+    if (!next.rules().equals(written.rules())
+        || !restriction.apply(next.rules()).equals(inForce.rules())) {
       apply(next);
     }
   }
@@ -104,7 +109,8 @@ public final class AccessRules {
     return written;
   }
 
-  public synchronized List<Rule> inForce() {
+  /// The rules as they were written, for the API.
+  public synchronized List<Rule> list() {
     return written.rules().stream().map(AccessRules::toApi).toList();
   }
 
@@ -133,7 +139,7 @@ public final class AccessRules {
     if (origin == null || inForce.rules().isEmpty()) {
       throw ApiException.conflict("The configuration of this node has no rules to copy");
     }
-    List<Rule> all = inForce();
+    List<Rule> all = list();
     store(all);
     return all;
   }

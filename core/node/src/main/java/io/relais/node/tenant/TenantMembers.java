@@ -11,7 +11,9 @@ import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantMember;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
+import io.relais.server.config.RecordedTenants;
 import io.relais.storage.Command;
+import io.relais.storage.Documents;
 import io.relais.storage.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,13 +94,16 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return entries.isEmpty();
   }
 
-  /// The names of the recorded listeners.
-  List<String> listeners() {
+  /// Reads the records before the broker runs.
+  public static RecordedTenants recordedIn(Documents documents) {
+    Set<String> ids = documents.all(COLLECTION).keySet();
     String prefix = id(TenantMember.listener(""));
-    return entries.ids().tailSet(prefix).stream()
-        .takeWhile(id -> id.startsWith(prefix))
-        .map(id -> id.substring(prefix.length()))
-        .toList();
+    return new RecordedTenants(
+        !ids.isEmpty(),
+        ids.stream()
+            .filter(id -> id.startsWith(prefix))
+            .map(id -> id.substring(prefix.length()))
+            .collect(Collectors.toSet()));
   }
 
   private static String id(TenantMember member) {

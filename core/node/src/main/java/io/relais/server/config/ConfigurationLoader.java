@@ -112,6 +112,7 @@ public final class ConfigurationLoader {
         sources,
         null,
         Stored.NONE,
+        RecordedTenants.NONE,
         false,
         written -> {
           Value.Text folder = pluginFolder(sources, written);
@@ -162,7 +163,7 @@ public final class ConfigurationLoader {
 
   static Loaded load(
       Sources sources, Stored stored, Function<Value.Table, ConfigurationSchema> schemaFor) {
-    return load(sources, null, stored, true, schemaFor);
+    return load(sources, null, stored, RecordedTenants.NONE, true, schemaFor);
   }
 
   /// @param known null: reads the files, each only once, because a file can be a pipe
@@ -170,6 +171,7 @@ public final class ConfigurationLoader {
       Sources sources,
       @Nullable SourceFiles known,
       Stored stored,
+      RecordedTenants recorded,
       boolean needsFiles,
       Function<Value.Table, ConfigurationSchema> schemaFor) {
     List<Problem> problems = new ArrayList<>();
@@ -203,6 +205,20 @@ public final class ConfigurationLoader {
     List<Setting> settings = new ArrayList<>();
     var binder = new Binder(schema.root, problems, needsFiles);
     Object configuration = binder.bind(table, settings);
+    if (configuration instanceof Configuration copy
+        && problems.isEmpty()
+        && copy.usesIsolatedCopy()) {
+      List<String> restricted =
+          ListenerReferences.tenantsOnlyByDefault(copy, recorded, key -> originOf(key, settings));
+      if (!restricted.isEmpty()) {
+        restricted.forEach(key -> overlay.setDefault(key, "true"));
+        settings.clear();
+        configuration = new Binder(schema.root, problems, needsFiles).bind(table, settings);
+        warnings.add(
+            "This isolated copy may lack listeners of the original node, so it refuses clients without a tenant. To let them see all tenants, add --set %s=false"
+                .formatted(restricted.getFirst()));
+      }
+    }
     if (configuration instanceof Configuration bound) {
       for (InvalidSettings.Violation unknown : ListenerReferences.unknownIn(bound)) {
         String message = unknown.key() + " " + unknown.message();
@@ -220,13 +236,19 @@ public final class ConfigurationLoader {
     Configuration whole = (Configuration) configuration;
     whole.authorization().warning().ifPresent(warnings::add);
     whole.warning().ifPresent(warnings::add);
-    if (!whole.usesIsolatedCopy()) { // a copy may refuse these clients, and logs if it does
-      TenantConfiguration.warning(whole.tenants(), whole.listeners()).ifPresent(warnings::add);
-    }
+    TenantConfiguration.warning(whole.tenants(), whole.listeners()).ifPresent(warnings::add);
     Optional.ofNullable(whole.authentication().jwt())
         .flatMap(JwtConfiguration::warning)
         .ifPresent(warnings::add);
     return new Loaded(whole, settings, warnings, sources, schema, files);
+  }
+
+  private static Origin originOf(String key, List<Setting> settings) {
+    return settings.stream()
+        .filter(setting -> setting.key().equals(key))
+        .map(Setting::origin)
+        .findFirst()
+        .orElseGet(Origin.Standard::new);
   }
 
   /// Reads one telemetry rule of the API. Does not check that its sinks exist.

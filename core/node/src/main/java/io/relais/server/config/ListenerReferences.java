@@ -3,6 +3,9 @@ package io.relais.server.config;
 import io.relais.spi.InvalidSettings.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Finds the settings that name a listener that does not exist. A misspelled listener would let the
 /// clients of a tenant see all tenants, and make a rule deny nothing.
@@ -13,8 +16,7 @@ final class ListenerReferences {
   private ListenerReferences() {}
 
   static List<Violation> unknownIn(Configuration configuration) {
-    List<String> known =
-        configuration.listeners().stream().map(ListenerConfiguration::name).toList();
+    List<String> known = namesIn(configuration);
     String choices = "the listeners are " + String.join(", ", known);
     List<Violation> unknown = new ArrayList<>();
     List<RuleConfiguration> rules = configuration.authorization().rules();
@@ -43,5 +45,35 @@ final class ListenerReferences {
               }
             });
     return unknown;
+  }
+
+  /// The `tenants-only` settings that default to true on an isolated copy, because its listeners
+  /// may be substitutes. On the original node, a client may have got its tenant from a listener
+  /// that is now missing, or may have been refused by that listener.
+  ///
+  /// @param origins where each setting of the copy comes from
+  static List<String> tenantsOnlyByDefault(
+      Configuration copy, RecordedTenants recorded, Function<String, Origin> origins) {
+    if (copy.tenants().isEmpty() && !recorded.hasMembers()) {
+      return List.of();
+    }
+    Origin origin = origins.apply("listeners.0.bind");
+    boolean areReplaced = origin instanceof Origin.Option || origin instanceof Origin.Standard;
+    List<String> ofTenants =
+        Stream.concat(
+                recorded.listeners().stream(),
+                copy.tenants().values().stream().flatMap(tenant -> tenant.listeners().stream()))
+            .toList();
+    if (!areReplaced && namesIn(copy).containsAll(ofTenants)) {
+      return List.of();
+    }
+    return IntStream.range(0, copy.listeners().size())
+        .mapToObj(index -> "listeners." + index + ".tenants-only")
+        .filter(key -> origins.apply(key) instanceof Origin.Standard)
+        .toList();
+  }
+
+  private static List<String> namesIn(Configuration configuration) {
+    return configuration.listeners().stream().map(ListenerConfiguration::name).toList();
   }
 }

@@ -60,6 +60,11 @@ public record Loaded(
   ///
   /// @throws InvalidConfiguration with everything that is wrong
   public Loaded withStored(Stored stored) {
-    return ConfigurationLoader.load(sources, files, stored, true, unused -> schema);
+    return withStored(stored, RecordedTenants.NONE);
+  }
+
+  /// The same for a node that may be an isolated copy.
+  public Loaded withStored(Stored stored, RecordedTenants recorded) {
+    return ConfigurationLoader.load(sources, files, stored, recorded, true, unused -> schema);
   }
 }

@@ -3,16 +3,21 @@ package io.relais.node.tenant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.api.Json;
 import io.relais.broker.access.Rule;
 import io.relais.node.Isolation;
-import io.relais.node.feature.MemoryDocuments;
 import io.relais.server.config.ConfigurationLoader;
+import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
+import io.relais.server.config.RecordedTenants;
+import io.relais.server.config.Setting;
+import io.relais.server.config.Stored;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,10 +36,6 @@ class MissingListenersTest {
   private static final String BY_LISTENER = "tenants: { acme: { listeners: [devices] } }\n";
   private static final String RULE =
       "authorization: { rules: [{ effect: deny, filter: a, listener: devices }] }\n";
-
-  private final TenantMembers members =
-      new TenantMembers(
-          new MemoryDocuments(), new TenantMembers.KnownUsers(List::of, _ -> List.of()));
 
   @TempDir private Path data;
 
@@ -74,24 +75,22 @@ class MissingListenersTest {
   void a_substitute_for_the_listener_of_a_tenant_is_for_tenants_only() {
     String other = "listeners: [{ name: other, bind: '127.0.0.1:11883' }]\n";
 
-    assertThat(MissingListeners.tenantsOnly(drill(BY_LISTENER), members)).containsExactly(DRILL);
-    assertThat(MissingListeners.tenantsOnly(load(other + BY_LISTENER, List.of()), members))
-        .containsExactly("other");
+    assertThat(tenantsOnly(drill(BY_LISTENER))).containsExactly(DRILL);
+    assertThat(tenantsOnly(load(other + BY_LISTENER, List.of()))).containsExactly("other");
   }
 
   @Test
   void a_substitute_for_a_listener_that_may_have_been_for_tenants_only_is_so_too() {
-    assertThat(MissingListeners.tenantsOnly(drill(LISTENERS + BY_USER), members))
-        .containsExactly(DRILL);
-    assertThat(MissingListeners.tenantsOnly(drill(BY_USER), members)).containsExactly(DRILL);
+    assertThat(tenantsOnly(drill(LISTENERS + BY_USER))).containsExactly(DRILL);
+    assertThat(tenantsOnly(drill(BY_USER))).containsExactly(DRILL);
   }
 
   @Test
   void the_clients_of_a_former_member_stay_locked_out() {
-    members.record(load(LISTENERS + BY_LISTENER, List.of()).configuration());
+    var recorded = new RecordedTenants(true, Set.of("devices"));
     String other = "listeners: [{ name: other, bind: '127.0.0.1:11883' }]";
 
-    assertThat(MissingListeners.tenantsOnly(load(other, List.of()), members))
+    assertThat(tenantsOnly(load(other, List.of()).withStored(Stored.NONE, recorded)))
         .containsExactly("other");
   }
 
@@ -100,9 +99,9 @@ class MissingListenersTest {
     assertThat(
             List.of(
                 drill(LISTENERS),
-                load(LISTENERS + BY_LISTENER, List.of()),
+                load(LISTENERS.replace(", tenants-only: true", "") + BY_LISTENER, List.of()),
                 drill(BY_LISTENER, "listeners.0.tenants-only=false")))
-        .allSatisfy(copy -> assertThat(MissingListeners.tenantsOnly(copy, members)).isEmpty());
+        .allSatisfy(copy -> assertThat(tenantsOnly(copy)).isEmpty());
   }
 
   @Test
@@ -128,31 +127,39 @@ class MissingListenersTest {
   }
 
   @Test
-  void a_change_of_the_listeners_that_restrictions_depend_on_needs_a_restart() {
-    String renamed = LISTENERS.replace("devices", "test");
-    String opened = LISTENERS.replace(", tenants-only: true", "");
-    List<Rule> stored = List.of(rule(Rule.Effect.DENY, "devices"));
+  void the_settings_and_the_warnings_of_a_copy_say_whether_it_refuses_clients_without_a_tenant() {
+    String open = LISTENERS.replace(", tenants-only: true", "") + BY_USER;
 
-    assertThat(needsRestart(LISTENERS + BY_LISTENER, renamed + BY_LISTENER, List.of())).isTrue();
-    assertThat(needsRestart(LISTENERS + BY_USER, opened + BY_USER, List.of())).isTrue();
-    assertThat(needsRestart(LISTENERS, renamed, stored)).isTrue();
-    assertThat(needsRestart(LISTENERS, LISTENERS + RULE.replace("devices", "x"), stored)).isTrue();
+    assertThat(drill(open).settings())
+        .filteredOn(setting -> setting.key().equals("listeners.0.tenants-only"))
+        .extracting(Setting::value)
+        .containsExactly("true");
+    assertThat(drill(open).warnings())
+        .singleElement()
+        .asString()
+        .contains("refuses clients without a tenant", "--set listeners.0.tenants-only=false");
+    assertThat(load(open, List.of()).warnings())
+        .singleElement()
+        .asString()
+        .contains("sees the topics of all tenants");
   }
 
   @Test
-  void other_changes_need_no_restart() {
-    String missing = LISTENERS + BY_LISTENER.replace("devices", "gone");
+  void a_later_change_that_gives_a_missing_listener_to_a_tenant_restricts_the_other_listeners() {
+    Loaded start =
+        load("listeners: [{ name: other, bind: '127.0.0.1:11883' }]\n" + RULE, List.of());
+    var change =
+        new Stored(
+            1, Map.of("tenants.acme", Json.MAPPER.readTree("{\"listeners\": [\"devices\"]}")));
 
-    assertThat(needsRestart(LISTENERS, LISTENERS.replace("devices", "test"), List.of())).isFalse();
-    assertThat(needsRestart(LISTENERS, LISTENERS + BY_LISTENER, List.of())).isFalse();
-    assertThat(needsRestart(missing, missing.replace("1884", "1885"), List.of())).isFalse();
+    assertThat(tenantsOnly(start)).isEmpty();
+    assertThat(tenantsOnly(start.withStored(change))).containsExactly("other");
   }
 
-  private boolean needsRestart(String start, String next, List<Rule> rules) {
-    return MissingListeners.needsRestart(
-        load(start, List.of()).configuration(),
-        load(next, List.of()).configuration(),
-        members,
-        rules);
+  private static List<String> tenantsOnly(Loaded copy) {
+    return copy.configuration().listeners().stream()
+        .filter(ListenerConfiguration::tenantsOnly)
+        .map(ListenerConfiguration::name)
+        .toList();
   }
 }

@@ -165,9 +165,10 @@ class BackupDrillTest {
         Api api = Api.ready(copy, Api.PASSWORD)) {
       MqttSocket device = copy.clients().connected(MQTT_5).subscribe("status", 1);
       assertThat(MqttSocket.text(device.receive())).isEqualTo("of acme");
-      String typo = Api.json("{'changes': {'tenants.acme': {'listeners': ['devicse']}}}");
-      assertThat(api.send("PATCH", "/api/v1/configuration", typo).is(400).body())
-          .contains("isolated copy");
+      assertThat(api.get("/api/v1/configuration?limit=1000").is(200).get("items"))
+          .filteredOn(item -> item.get("key").asString().equals("listeners.0.tenants-only"))
+          .extracting(item -> item.get("value").asString())
+          .containsExactly("true");
     }
     Files.delete(folder.resolve("drill/isolated"));
     assertThatThrownBy(() -> start("drill"))

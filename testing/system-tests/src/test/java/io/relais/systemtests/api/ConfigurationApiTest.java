@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.relais.node.Isolation;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
@@ -390,6 +391,27 @@ class ConfigurationApiTest {
     api.post(PATH + "/reload", "").is(200);
     api.put("/api/v1/authorization/rules", "[]").is(204);
     clients.open(MQTT_5).connect("bob", how -> how.username("bob").password("x"));
+  }
+
+  @Test
+  void a_renamed_listener_of_an_isolated_copy_keeps_its_deny_rules() throws IOException {
+    start(ONE_LISTENER);
+    stop();
+    Isolation.mark(folder.resolve("data"));
+    String yaml =
+        """
+        listeners: [{name: %s, bind: '127.0.0.1:0'}]
+        authorization:
+          rules: [{effect: deny, filter: secret, listener: devices}, {effect: allow, filter: '#'}]
+        """;
+    Relais copy = start(yaml.formatted("devices"));
+    Files.writeString(file(), yaml.formatted("renamed"));
+
+    api(copy).post(PATH + "/reload", "").is(200);
+
+    MqttSocket client = clients(port(copy, 0)).connected(MQTT_5);
+    assertThat(client.sendPublish("secret", "x", 1, 1).expect(Packet.Puback.class).reason())
+        .isEqualTo(ReasonCode.NOT_AUTHORIZED);
   }
 
   @Test
