@@ -16,7 +16,6 @@ import io.relais.server.config.KnownKey;
 import io.relais.server.config.LimitsConfiguration;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.Origin;
-import io.relais.server.config.RecordedTenants;
 import io.relais.server.config.Setting;
 import io.relais.server.config.SettingSecrets;
 import io.relais.server.config.Spelling;
@@ -60,7 +59,6 @@ final class LiveConfiguration implements RunningConfiguration {
 
   private final Loaded start;
   private final ConfigurationSchema schema;
-  private final RecordedTenants recorded;
   private final Keyring keyring;
   private final Node node;
   private final Broker broker;
@@ -73,7 +71,6 @@ final class LiveConfiguration implements RunningConfiguration {
   LiveConfiguration(StartupConfiguration startup, Keyring keyring, Node node, Listeners listeners) {
     this.start = startup.loaded();
     this.schema = start.schema();
-    this.recorded = startup.recorded();
     this.wanted = start;
     this.stored = startup.stored();
     this.rejectionReason = startup.conflict();
@@ -366,7 +363,7 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
-      change(wanted, wanted.withStored(next, recorded), next);
+      change(wanted, wanted.withStored(next, node.recordedTenants()), next);
       node.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
@@ -379,7 +376,7 @@ final class LiveConfiguration implements RunningConfiguration {
       throws ConfigRejectedException {
     Loaded loaded;
     try {
-      loaded = sources.withStored(next, recorded);
+      loaded = sources.withStored(next, node.recordedTenants());
     } catch (InvalidConfiguration e) {
       throw new ConfigRejectedException(e);
     }

@@ -34,6 +34,7 @@ import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationSchema;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
+import io.relais.server.config.RecordedTenants;
 import io.relais.server.config.StoreKind;
 import io.relais.server.config.TlsConfiguration;
 import io.relais.server.config.UsernameFrom;
@@ -282,7 +283,12 @@ public final class Node implements ListenerStatus, AutoCloseable {
 
   /// How this node tightens the access rules while it has this configuration.
   UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
-    return written -> isIsolated ? MissingListeners.restrict(written, configuration) : written;
+    return written ->
+        isIsolated ? MissingListeners.restrict(written, configuration, recordedTenants()) : written;
+  }
+
+  RecordedTenants recordedTenants() {
+    return StartupConfiguration.recordedTenants(isIsolated, broker.administration().store());
   }
 
   /// Ends clients, bridges and sources. The rest of the node runs until [#close].
@@ -313,7 +319,9 @@ public final class Node implements ListenerStatus, AutoCloseable {
             Settings.rules(configuration),
             LiveConfiguration.rulesOrigin(loaded),
             ruleRestriction(configuration));
-    MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
+    if (!rules.areConfigured()) { // the loader has checked the rules of the configuration
+      MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
+    }
     var rewrites =
         RewriteRules.begin(
             administration,

@@ -19,14 +19,9 @@ import org.slf4j.LoggerFactory;
 /// The configuration at the start of a node, and the files and services that it needs.
 ///
 /// @param stored the values that the API has set
-/// @param recorded only for an isolated copy
 /// @param conflict why this node cannot apply them; null: it can
 record StartupConfiguration(
-    Loaded loaded,
-    Stored stored,
-    RecordedTenants recorded,
-    @Nullable String conflict,
-    AuthenticationSources sources) {
+    Loaded loaded, Stored stored, @Nullable String conflict, AuthenticationSources sources) {
   private static final Logger LOG = LoggerFactory.getLogger(StartupConfiguration.class);
 
   /// Adds the values that the API has set. In a cluster, they may come from another node and not
@@ -53,18 +48,14 @@ record StartupConfiguration(
           key,
           given.schema().problemWithSharing(key));
     }
-    RecordedTenants recorded =
-        given.configuration().usesIsolatedCopy()
-            ? TenantMembers.recordedIn(store.documents())
-            : RecordedTenants.NONE;
+    RecordedTenants recorded = recordedTenants(given.configuration().usesIsolatedCopy(), store);
     try {
       Loaded loaded =
           stored == Stored.NONE && !recorded.hasMembers()
               ? given
               : given.withStored(stored, recorded);
       var startup =
-          new StartupConfiguration(
-              loaded, stored, recorded, null, open(loaded, first, opener, features));
+          new StartupConfiguration(loaded, stored, null, open(loaded, first, opener, features));
       tell(given, loaded, stored, options);
       return startup;
     } catch (IOException | InvalidConfiguration e) {
@@ -73,8 +64,12 @@ record StartupConfiguration(
       }
       LOG.warn(LiveConfiguration.CONFIG_REJECTED_WARNING, stored.revision(), e.getMessage());
       return new StartupConfiguration(
-          given, stored, recorded, e.getMessage(), open(given, first, opener, features));
+          given, stored, e.getMessage(), open(given, first, opener, features));
     }
+  }
+
+  static RecordedTenants recordedTenants(boolean isIsolated, Store store) {
+    return isIsolated ? TenantMembers.recordedIn(store.documents()) : RecordedTenants.NONE;
   }
 
   private static boolean checksClientsOnlyWith(Stored stored, Loaded given) {

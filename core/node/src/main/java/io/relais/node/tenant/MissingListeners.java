@@ -5,33 +5,39 @@ import static java.util.stream.Collectors.toSet;
 import io.relais.broker.access.Rule;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
+import io.relais.server.config.RecordedTenants;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /// Handles access rules that name a listener that this node does not have. An isolated copy of a
 /// backup usually has other listeners than the original node, and cannot know which listener a
-/// client used there. So the listeners of the copy get the deny rules of all missing listeners.
+/// client used there. So the listeners of the copy get the deny rules of all listeners.
 public final class MissingListeners {
   private MissingListeners() {}
 
-  /// The access rules for an isolated copy: a deny rule of a missing listener applies to all
-  /// listeners. Nothing changes if every listener has rules of its own, because those listeners are
-  /// not substitutes.
+  /// The access rules for an isolated copy. If a listener is missing, every deny rule applies to
+  /// all listeners. That includes the rules of listeners that exist, because the missing listener
+  /// may have refused their clients. Nothing changes if every listener has rules of its own,
+  /// because those listeners are not substitutes.
   ///
   /// @param configuration of the copy
-  public static List<Rule> restrict(List<Rule> rules, Configuration configuration) {
+  public static List<Rule> restrict(
+      List<Rule> rules, Configuration configuration, RecordedTenants recorded) {
     Set<String> listeners = namesIn(configuration);
-    if (listeners.stream()
-        .allMatch(name -> rules.stream().anyMatch(rule -> name.equals(rule.listener())))) {
+    Set<String> named =
+        rules.stream().map(Rule::listener).filter(Objects::nonNull).collect(toSet());
+    boolean lacksListener =
+        !listeners.containsAll(named)
+            || !listeners.containsAll(recorded.listeners())
+            || configuration.tenants().values().stream()
+                .anyMatch(tenant -> !listeners.containsAll(tenant.listeners()));
+    if (!lacksListener || named.containsAll(listeners)) {
       return rules;
     }
     return rules.stream()
-        .map(
-            rule ->
-                rule.effect() == Rule.Effect.DENY && namesMissing(rule, listeners)
-                    ? onAllListeners(rule)
-                    : rule)
+        .map(rule -> rule.effect() == Rule.Effect.DENY ? onAllListeners(rule) : rule)
         .toList();
   }
 

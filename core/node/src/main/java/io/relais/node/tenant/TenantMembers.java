@@ -94,7 +94,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return entries.isEmpty();
   }
 
-  /// Reads the records before the broker runs.
+  /// Also works before the broker runs.
   public static RecordedTenants recordedIn(Documents documents) {
     Set<String> ids = documents.all(COLLECTION).keySet();
     String prefix = id(TenantMember.listener(""));

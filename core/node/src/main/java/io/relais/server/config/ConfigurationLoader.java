@@ -205,25 +205,27 @@ public final class ConfigurationLoader {
     List<Setting> settings = new ArrayList<>();
     var binder = new Binder(schema.root, problems, needsFiles);
     Object configuration = binder.bind(table, settings);
-    if (configuration instanceof Configuration copy
-        && problems.isEmpty()
-        && copy.usesIsolatedCopy()) {
-      List<String> restricted =
-          ListenerReferences.tenantsOnlyByDefault(copy, recorded, key -> originOf(key, settings));
+    // A running copy stays one, even if its marker file has been deleted for the next start.
+    boolean isCopy =
+        recorded.hasMembers()
+            || configuration instanceof Configuration bound && bound.usesIsolatedCopy();
+    if (isCopy && problems.isEmpty() && configuration instanceof Configuration copy) {
+      List<String> restricted = ListenerReferences.tenantsOnlyByDefault(copy, recorded, settings);
       if (!restricted.isEmpty()) {
         restricted.forEach(key -> overlay.setDefault(key, "true"));
         settings.clear();
         configuration = new Binder(schema.root, problems, needsFiles).bind(table, settings);
         warnings.add(
-            "This isolated copy may lack listeners of the original node, so it refuses clients without a tenant. To let them see all tenants, add --set %s=false"
-                .formatted(restricted.getFirst()));
+            "This isolated copy may lack listeners of the original node, so it refuses clients without a tenant by default. To let them see all tenants, set to false: "
+                + String.join(", ", restricted));
       }
     }
     if (configuration instanceof Configuration bound) {
       for (InvalidSettings.Violation unknown : ListenerReferences.unknownIn(bound)) {
         String message = unknown.key() + " " + unknown.message();
-        if (bound.usesIsolatedCopy()) {
-          warnings.add(message + ". Only an isolated copy runs without that listener");
+        if (isCopy) {
+          warnings.add(
+              message + ". An isolated copy starts anyway, and restricts its own listeners");
         } else {
           problems.add(new Problem(binder.origin(unknown.key(), table), message));
         }
@@ -241,14 +243,6 @@ public final class ConfigurationLoader {
         .flatMap(JwtConfiguration::warning)
         .ifPresent(warnings::add);
     return new Loaded(whole, settings, warnings, sources, schema, files);
-  }
-
-  private static Origin originOf(String key, List<Setting> settings) {
-    return settings.stream()
-        .filter(setting -> setting.key().equals(key))
-        .map(Setting::origin)
-        .findFirst()
-        .orElseGet(Origin.Standard::new);
   }
 
   /// Reads one telemetry rule of the API. Does not check that its sinks exist.

@@ -3,8 +3,6 @@ package io.relais.server.config;
 import io.relais.spi.InvalidSettings.Violation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Finds the settings that name a listener that does not exist. A misspelled listener would let the
@@ -51,14 +49,17 @@ final class ListenerReferences {
   /// may be substitutes. On the original node, a client may have got its tenant from a listener
   /// that is now missing, or may have been refused by that listener.
   ///
-  /// @param origins where each setting of the copy comes from
+  /// @param settings of the copy, with their origins
   static List<String> tenantsOnlyByDefault(
-      Configuration copy, RecordedTenants recorded, Function<String, Origin> origins) {
+      Configuration copy, RecordedTenants recorded, List<Setting> settings) {
     if (copy.tenants().isEmpty() && !recorded.hasMembers()) {
       return List.of();
     }
-    Origin origin = origins.apply("listeners.0.bind");
-    boolean areReplaced = origin instanceof Origin.Option || origin instanceof Origin.Standard;
+    boolean areReplaced =
+        settings.stream()
+            .filter(setting -> setting.key().startsWith("listeners."))
+            .map(Setting::origin)
+            .noneMatch(origin -> origin instanceof Origin.InFile || origin instanceof Origin.Api);
     List<String> ofTenants =
         Stream.concat(
                 recorded.listeners().stream(),
@@ -67,9 +68,10 @@ final class ListenerReferences {
     if (!areReplaced && namesIn(copy).containsAll(ofTenants)) {
       return List.of();
     }
-    return IntStream.range(0, copy.listeners().size())
-        .mapToObj(index -> "listeners." + index + ".tenants-only")
-        .filter(key -> origins.apply(key) instanceof Origin.Standard)
+    return settings.stream()
+        .filter(setting -> setting.origin() instanceof Origin.Standard)
+        .map(Setting::key)
+        .filter(key -> key.startsWith("listeners.") && key.endsWith(".tenants-only"))
         .toList();
   }
 

@@ -111,8 +111,46 @@ class MissingListenersTest {
     assertThat(
             MissingListeners.restrict(
                 List.of(allow, rule(Rule.Effect.DENY, "devices")),
-                drill(LISTENERS).configuration()))
+                drill(LISTENERS).configuration(),
+                RecordedTenants.NONE))
         .containsExactly(allow, rule(Rule.Effect.DENY, null));
+  }
+
+  @Test
+  void a_substitute_also_gets_the_deny_rules_of_the_listeners_that_exist() {
+    Loaded copy = load(LISTENERS.replace("devices", "drill") + BY_LISTENER, List.of());
+
+    assertThat(
+            MissingListeners.restrict(
+                List.of(rule(Rule.Effect.DENY, "backend")),
+                copy.configuration(),
+                RecordedTenants.NONE))
+        .containsExactly(rule(Rule.Effect.DENY, null));
+  }
+
+  @Test
+  void a_listener_from_the_environment_is_a_substitute() {
+    var sources =
+        new ConfigurationLoader.Sources(
+            null,
+            Map.of("RELAIS_LISTENERS_0_BIND", "127.0.0.1:11883"),
+            List.of(),
+            List.of("data=" + data),
+            false,
+            BY_USER,
+            false);
+
+    assertThat(tenantsOnly(ConfigurationLoader.load(sources))).contains(DRILL);
+  }
+
+  @Test
+  void a_running_copy_keeps_its_restriction_when_its_marker_is_deleted() throws IOException {
+    Loaded start = drill(BY_USER);
+
+    Files.delete(data.resolve("isolated"));
+
+    assertThat(tenantsOnly(start.withStored(Stored.NONE, new RecordedTenants(true, Set.of()))))
+        .containsExactly(DRILL);
   }
 
   @Test
@@ -122,7 +160,9 @@ class MissingListenersTest {
 
     assertThat(
             MissingListeners.restrict(
-                rules, drill(LISTENERS, "listeners.0.name=backend").configuration()))
+                rules,
+                drill(LISTENERS, "listeners.0.name=backend").configuration(),
+                RecordedTenants.NONE))
         .isEqualTo(rules);
   }
 
@@ -137,7 +177,7 @@ class MissingListenersTest {
     assertThat(drill(open).warnings())
         .singleElement()
         .asString()
-        .contains("refuses clients without a tenant", "--set listeners.0.tenants-only=false");
+        .contains("refuses clients without a tenant", "false: listeners.0.tenants-only");
     assertThat(load(open, List.of()).warnings())
         .singleElement()
         .asString()
