@@ -156,6 +156,7 @@ class ExternalLogChaosTest {
   }
 
   @Test
+  @Tag("release")
   void rabbitmq_loses_nothing_when_it_is_killed() throws Exception {
     try (var server = RealServer.rabbitMq(folder("server"))) {
       rounds(
