@@ -51,6 +51,8 @@ public final class Listener implements AutoCloseable {
   /// limit (`somaxconn`).
   static final int BACKLOG = 65_535;
 
+  private static final int TLS_THREADS_MAX = 16;
+
   /// If more is unsent, the channel is not writable until it is back at the lower value.
   static final int WRITE_HIGH_BYTES = 64 * 1024;
 
@@ -157,7 +159,9 @@ public final class Listener implements AutoCloseable {
       tls.addBoringSsl();
     }
     this.tlsThreads =
-        new Workers("relais-tls-", Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
+        new Workers(
+            "relais-tls-",
+            Math.clamp(Runtime.getRuntime().availableProcessors() - 1, 1, TLS_THREADS_MAX));
     bootstrap =
         new ServerBootstrap()
             .group(acceptor, loops)

@@ -202,6 +202,7 @@ public final class ConfigurationLoader {
     }
 
     DiskDefaults.addTo(overlay);
+    MemoryDefaults.addTo(overlay, Runtime.getRuntime().maxMemory());
     List<Setting> settings = new ArrayList<>();
     var binder = new Binder(schema.root, problems, needsFiles);
     Object configuration = binder.bind(table, settings);

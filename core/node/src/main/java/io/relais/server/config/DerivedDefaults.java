@@ -25,10 +25,9 @@ final class DerivedDefaults {
     return switch (section.getSimpleName() + "." + key) {
       case "PermissionSection.pool-size" -> "http".equals(others.get("type")) ? 64 : 16;
       case "NodeConfiguration.id" -> nodeId();
-      // One is left for the store's thread, the collector and the compiler. On two processors one
-      // loop costs less for each message than two that hand them to each other.
       case "ThreadsConfiguration.loops" ->
-          Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+          ThreadsConfiguration.defaultLoops(
+              Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory());
       case "LimitsConfiguration.inflight-pacing" -> !written.contains("max-inflight");
       case "ListenerConfiguration.path" ->
           others.get("transport") instanceof Transport transport && transport.isWebSocket()

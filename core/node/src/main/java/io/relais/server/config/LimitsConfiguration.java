@@ -153,8 +153,8 @@ public record LimitsConfiguration(
         long diskReserveBytes,
     @Key(
             value =
-                "Size of the store's off-heap read cache. The store also uses two write buffers of 2 to"
-                    + " 64 MiB each, depending on the size of the disk.",
+                "Size of the store's off-heap read cache. With a heap below 512 MiB, the default is about a sixteenth of the heap. The store also uses two write buffers of 2 to"
+                    + " 64 MiB each, depending on the sizes of the disk and the heap.",
             defaultValue = "64MiB",
             setBy = SetBy.FILE)
         long storeCacheBytes,

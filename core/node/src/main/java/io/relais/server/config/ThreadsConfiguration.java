@@ -7,11 +7,19 @@ import io.relais.spi.Violations;
 
 public record ThreadsConfiguration(
     @Key(value = "Number of event loops. Each serves a share of the connections. 1 to 1024.")
-        @Derived("number of processors minus one, at least 1")
+        @Derived("number of processors minus one, but at most 16, and one for each 64 MiB of heap")
         int loops) {
   public ThreadsConfiguration {
     Violations violations = new Violations();
     violations.range("loops", loops, 1, 1024);
     violations.throwIfAny();
+  }
+
+  /// One processor is left for the store's thread, the collector and the compiler. On two
+  /// processors, one loop costs less for each message than two that hand messages to each other.
+  /// Each loop has its own buffers and caches, and each pair of loops its own batches.
+  static int defaultLoops(int processors, long heapBytes) {
+    // Rounded up, because the JVM reports a little less than -Xmx.
+    return Math.clamp(Math.min(processors - 1, Math.ceilDiv(heapBytes, 64L << 20)), 1, 16);
   }
 }

@@ -72,7 +72,8 @@ final class RaftSettings {
   private static void sizes(RaftProperties all) {
     RaftServerConfigKeys.Log.setSegmentSizeMax(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(all, 2);
-    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(all, SizeInBytes.valueOf(64L << 20));
+    long cacheBytes = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(all, SizeInBytes.valueOf(cacheBytes));
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
     // An entry and its length.
     RaftServerConfigKeys.Log.setWriteBufferSize(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8));
