@@ -30,6 +30,7 @@ import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.listener.Sockets;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.rate.Flapping;
@@ -119,6 +120,7 @@ public final class Broker implements AutoCloseable {
     var rules = new LiveRules(policy);
     var tree = new SubscriptionTree(node.loops(), node.sharedPolicy());
     var router = new Router(tree, store.durable(), node.loops(), node.ackRules());
+    var budgets = new NodeBudgets(node.memoryBytes());
     List<LoopParts> made = new ArrayList<>();
     for (EventExecutor executor : group) {
       var thread = (EventLoop) executor;
@@ -128,6 +130,7 @@ public final class Broker implements AutoCloseable {
               store.node(),
               thread,
               store.lane(thread),
+              budgets,
               store::logTimeMillis,
               drops,
               tree::meterDrop,

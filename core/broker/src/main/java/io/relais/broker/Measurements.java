@@ -7,6 +7,7 @@ import io.relais.broker.count.TopicMeter;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.SubscriptionTree;
@@ -97,9 +98,13 @@ public final class Measurements {
 
   public HeldBytes heldBytes() {
     return new HeldBytes(
-        loops.stream().mapToLong(loop -> loop.budgets().strangers().bytes()).sum(),
-        loops.stream().mapToLong(loop -> loop.budgets().unfinished().bytes()).sum(),
+        budgets().strangersBytes(),
+        budgets().unfinishedBytes(),
         loops.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum());
+  }
+
+  public NodeBudgets budgets() {
+    return loops.getFirst().budgets().ofNode();
   }
 
   public int loops() {

@@ -244,7 +244,7 @@ public final class Messages {
         () -> {
           if (store.hasQuorum()) {
             loop.lane().look(state -> true, done::complete);
-            loop.lane().flush();
+            loop.flushLane();
           } else {
             done.complete(true);
           }

@@ -44,7 +44,7 @@ public final class FakeConnection implements ConnectionControl {
 
   FakeConnection(LoopParts parts, Client client) {
     this.client = client;
-    this.outbox = new Outbox(parts.loop(), parts.buffers(), parts.directMemory(), channel);
+    this.outbox = new Outbox(parts.loop(), parts.buffers(), channel);
     this.trace = new ConnectionTrace(parts.timeline(), new Watches(), outbox, client.address());
   }
 

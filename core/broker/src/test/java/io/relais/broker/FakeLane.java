@@ -6,6 +6,8 @@ import io.relais.storage.Command;
 import io.relais.storage.KeptState;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
+import io.relais.storage.RetainedQuery;
+import io.relais.storage.State;
 import io.relais.storage.State.RetainedPage;
 import io.relais.storage.StreamBlock;
 import java.util.ArrayDeque;
@@ -21,6 +23,7 @@ public final class FakeLane implements Lane {
   private record Read(long from, Consumer<List<QueueEntry>> page) {}
 
   private final ArrayDeque<Submitted> submitted = new ArrayDeque<>();
+  private final ArrayDeque<Consumer<State>> retainedReads = new ArrayDeque<>();
   public int looks;
   private final ArrayDeque<Read> reads = new ArrayDeque<>();
 
@@ -42,6 +45,23 @@ public final class FakeLane implements Lane {
   public void answerRead(List<QueueEntry> queue) {
     Read read = reads.remove();
     read.page.accept(queue.stream().filter(entry -> entry.sequence() >= read.from).toList());
+  }
+
+  /// Answers the reads of retained messages, also those that the answers cause.
+  ///
+  /// @return their number
+  public int answerRetainedReads(State state) {
+    int count = 0;
+    for (; !retainedReads.isEmpty(); count++) {
+      retainedReads.remove().accept(state);
+    }
+    return count;
+  }
+
+  @Override
+  public void readRetained(
+      List<RetainedQuery> queries, int limit, Consumer<List<RetainedPage>> pages) {
+    retainedReads.add(state -> pages.accept(state.readRetained(queries, limit)));
   }
 
   @Override

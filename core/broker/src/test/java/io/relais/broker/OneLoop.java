@@ -20,6 +20,7 @@ import io.relais.broker.inbound.PublishedTopics;
 import io.relais.broker.inbound.SingleNodePaths;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
+import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.outbound.Outbound;
 import io.relais.broker.rate.FlappingLimits;
@@ -181,6 +182,7 @@ public final class OneLoop implements AutoCloseable {
             "n1",
             owner == null ? tasks.eventLoop() : owner,
             lane,
+            new NodeBudgets(memoryBytes),
             () -> nowMillis,
             new Drops(),
             tree::meterDrop,
@@ -226,7 +228,7 @@ public final class OneLoop implements AutoCloseable {
     }
 
     public Inbound inboundOnSingleNode() {
-      return inbound(new SingleNodePaths(parts.distributor(), AckLevel.PERSISTED));
+      return inbound(new SingleNodePaths(parts.distributor(), applied, AckLevel.PERSISTED));
     }
 
     /// The node has no leases, so it does not know the subscribers of the others.
@@ -339,6 +341,23 @@ public final class OneLoop implements AutoCloseable {
   /// Lets routing know that a named queue exists.
   public void storeQueue(String filter) throws MalformedPacket {
     state.apply(new Command.OpenQueue(SubscriptionFilter.parse(filter), 1), nowMillis);
+  }
+
+  /// Stores a retained message without delivering it.
+  public void retain(String topic, String payload, int qos) {
+    Message message = Message.of(topic, payload.getBytes(UTF_8), qos, true);
+    state.apply(new Command.Append(message, "", 0, 0, List.of(), 0), nowMillis);
+    state.commit(nowMillis);
+  }
+
+  /// @return the number of reads
+  public int answerRetainedReads() {
+    return lane.answerRetainedReads(state);
+  }
+
+  /// Lets other sessions use this much of the memory for waiting messages.
+  public void holdElsewhere(int payloadBytes) {
+    var _ = parts.budgets().messages().hold(Message.of("t", new byte[payloadBytes], 0, false), 0);
   }
 
   public void runTasks() {

@@ -28,6 +28,8 @@ final class CheckpointKeeper implements AutoCloseable {
 
   private static final long DUE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+  private static final long RENEWAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final Clock clock;
   private final CheckpointStorage checkpoints;
   private final Supplier<Map<String, Presence>> others;
@@ -42,6 +44,7 @@ final class CheckpointKeeper implements AutoCloseable {
   private boolean closed; // guarded by this
   private long bytes;
   private long madeNanos;
+  private int renewals;
 
   /// @param wake lets the applier call [#poll] soon
   /// @param thread is closed with this
@@ -75,13 +78,26 @@ final class CheckpointKeeper implements AutoCloseable {
     bytes = DUE_BYTES;
   }
 
+  /// The tables have got rid of much deleted data, which the checkpoints and the log still contain.
+  /// It takes two new checkpoints to replace both.
+  void renewAll() {
+    renewals = 2;
+  }
+
+  /// Whether a checkpoint is wanted although the log has no entry after the last one.
+  boolean needsEntry() {
+    return renewals > 0 && bytes == 0;
+  }
+
   /// True once for each checkpoint that is due.
   boolean takeDue() {
-    boolean isDue = bytes >= DUE_BYTES || bytes > 0 && clock.nanos() - madeNanos >= DUE_NANOS;
+    long dueNanos = renewals > 0 ? RENEWAL_NANOS : DUE_NANOS;
+    boolean isDue = bytes >= DUE_BYTES || bytes > 0 && clock.nanos() - madeNanos >= dueNanos;
     if (!isDue || isMaking.get()) {
       return false;
     }
     bytes = 0;
+    renewals = Math.max(0, renewals - 1);
     madeNanos = clock.nanos();
     return true;
   }

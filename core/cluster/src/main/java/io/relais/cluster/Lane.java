@@ -5,6 +5,7 @@ import io.relais.storage.Command;
 import io.relais.storage.KeptState;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
+import io.relais.storage.RetainedQuery;
 import io.relais.storage.State.RetainedPage;
 import io.relais.storage.StreamBlock;
 import java.util.List;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// safely. A single node makes an exception for QoS 0 messages and the upkeep of streams: their
 /// outcomes do not wait for the sync. Nothing is sent before [#flush], which the loop calls once in
 /// each turn.
+///
+/// Reads of queues and retained messages take turns across all lanes, so their pages may come after
+/// the outcomes of later commands, and then include the changes of those commands.
 ///
 /// Owner: the loop.
 public interface Lane {
@@ -32,8 +36,8 @@ public interface Lane {
 
   /// The same, for a caller that cares about the order of messages.
   ///
-  /// @param applied in a cluster, it also gets the outcome, on the applier's thread, before the
-  ///   next command is applied. It is not called if the command never enters the log
+  /// @param applied also gets the outcome, on the applier's thread, before the next command is
+  ///   applied. It is not called if the command is refused before it is applied
   void submit(
       Command command,
       @Nullable Series series,
@@ -81,6 +85,13 @@ public interface Lane {
   /// Reads a page of the retained messages that match a filter. It includes everything that any
   /// lane has flushed before.
   void readRetained(String filter, @Nullable String after, int limit, Consumer<RetainedPage> page);
+
+  /// The same for several filters, see [io.relais.storage.State#readRetained(List, int)].
+  default void readRetained(
+      List<RetainedQuery> queries, int limit, Consumer<List<RetainedPage>> pages) {
+    RetainedQuery first = queries.getFirst();
+    readRetained(first.filter(), first.after(), limit, page -> pages.accept(List.of(page)));
+  }
 
   /// Lets the next reads wait until this node has applied everything that any node has
   /// acknowledged. In a cluster, this costs an entry in the log, and so needs a majority.

@@ -32,6 +32,7 @@ final class LocalOrder implements Order {
   private final Requests requests;
   private final long incarnation;
   private final DiskSpace space;
+  private final DeletedData deleted;
   private final SyncSchedule syncSchedule;
 
   // Used only by the applier.
@@ -46,6 +47,7 @@ final class LocalOrder implements Order {
     this.requests = requests;
     this.syncSchedule = own.syncSchedule;
     this.space = new DiskSpace(own.tables, reserveBytes);
+    this.deleted = new DeletedData(own.tables, state);
     this.incarnation = state.incarnation(node) + 1;
     state.beginBatch(own.clock.millis());
     apply(new Command.NodeUp(node, incarnation));
@@ -110,11 +112,13 @@ final class LocalOrder implements Order {
     var batch = new ArrayDeque<Request>();
     while (true) {
       boolean last = closing.isUnderWay();
+      requests.answerDeferred(state);
       if (batch.isEmpty()) {
         requests.gather(batch, BATCH_BYTES);
       }
       long now = own.logTimeMillis();
       space.poll(now);
+      deleted.poll(now);
       boolean idle = batch.isEmpty() && state.nextDueMillis() > now && !state.hasGarbage();
       if (!idle) {
         apply(batch, now);
@@ -154,10 +158,11 @@ final class LocalOrder implements Order {
     while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) { // due ones leave room
       Request request = batch.remove();
       if (request instanceof Submission submission) {
-        submission.outcome =
-            space.hasRoomFor(submission, false)
-                ? state.apply(submission.command, now)
-                : DiskSpace.FULL;
+        if (space.hasRoomFor(submission, false)) {
+          submission.onApplied(state.apply(submission.command, now));
+        } else {
+          submission.outcome = DiskSpace.FULL;
+        }
       }
       awaited |= request.isAwaited() && !canWaitForInterval(request);
       applied.add(request);
@@ -172,7 +177,7 @@ final class LocalOrder implements Order {
     } else if (hasChanged) {
       state.commitLater(own.clock.millis());
     }
-    own.ask(applied);
+    requests.ask(applied, state);
     for (Request request : applied) {
       if (syncs || request instanceof Read<?> || canWaitForInterval(request)) {
         answers.add(request);

@@ -1,6 +1,5 @@
 package io.relais.cluster;
 
-import io.relais.cluster.Requests.Request;
 import io.relais.runtime.Clock;
 import io.relais.storage.Command;
 import io.relais.storage.State;
@@ -89,14 +88,5 @@ final class NodeState {
     syncs.begin();
     state.commit(clock.millis());
     syncs.end();
-  }
-
-  /// Answers questions about the current state.
-  void ask(Iterable<Request> some) {
-    for (Request request : some) {
-      if (request instanceof Requests.Read<?> read) {
-        read.ask(state);
-      }
-    }
   }
 }

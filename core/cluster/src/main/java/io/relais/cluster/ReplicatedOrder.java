@@ -109,6 +109,7 @@ final class ReplicatedOrder implements Order {
   private final @Nullable PeerView peers;
   private final @Nullable KnownMembers members;
   private final AbsentNodes absent;
+  private final DeletedData deleted;
   private final ReplicaCheck check;
   private final SlowNodes slow;
   private final Lag lag = new Lag();
@@ -174,6 +175,7 @@ final class ReplicatedOrder implements Order {
     this.peers = peers;
     this.members = members;
     this.space = new DiskSpace(own.tables, reserveBytes);
+    this.deleted = new DeletedData(own.tables, state);
     this.check = new ReplicaCheck(node, this::voters, clock);
     this.slow = new SlowNodes(() -> peers == null ? List.of() : peers.present().values());
     this.incarnation = nextIncarnation();
@@ -348,10 +350,11 @@ final class ReplicatedOrder implements Order {
     }
     // Also while entries of others come without end.
     runHousekeeping();
+    boolean hasRead = requests.answerDeferred(state);
     // Absent nodes come first, because there may always be commands of this node.
     boolean isBusy =
         !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
-    return next != null || isBusy;
+    return next != null || hasRead || isBusy;
   }
 
   /// The time until the next step, unless an entry or a request arrives.
@@ -439,7 +442,11 @@ final class ReplicatedOrder implements Order {
   }
 
   private void keepCheckpoints() {
+    boolean hasShrunk = deleted.poll(own.logTimeMillis());
     if (checkpoints != null) {
+      if (hasShrunk) {
+        checkpoints.renewAll();
+      }
       checkpoints.poll(entries.last());
       if (checkpoints.takeDue()) {
         log.requestCheckpoint();
@@ -530,7 +537,7 @@ final class ReplicatedOrder implements Order {
   }
 
   private void answer(List<Request> questions) {
-    own.ask(questions);
+    requests.ask(questions, state);
     requests.onApplied(questions);
     requests.answer(questions);
   }
@@ -582,11 +589,12 @@ final class ReplicatedOrder implements Order {
   }
 
   /// Even a node without clients must say which of two different replicas it agrees with, and that
-  /// it has outlived a message to the topic of a will.
+  /// it has outlived a message to the topic of a will. A new checkpoint needs a new entry too.
   private boolean sendOwedReport() {
     long quietNanos = clock.nanos() - madeNanos;
     boolean isDue =
-        check.owesReport() && quietNanos > SECOND_NANOS
+        (check.owesReport() || checkpoints != null && checkpoints.needsEntry())
+                && quietNanos > SECOND_NANOS
             || state.awaitsBatchOf(node) && quietNanos > LINGER_NANOS;
     if (isDue) {
       send(List.of());
@@ -658,7 +666,7 @@ final class ReplicatedOrder implements Order {
       beginAgain(waiting);
     } else {
       own.replication.onApplied(clock.nanos() - waiting.madeNanos);
-      own.ask(waiting.requests);
+      requests.ask(waiting.requests, state);
       sent = null;
       requests.onApplied(waiting.requests);
       requests.answer(new ArrayList<>(waiting.requests));
@@ -727,8 +735,7 @@ final class ReplicatedOrder implements Order {
     }
     while (submitted != null && submitted.hasNext()) {
       if (submitted.next() instanceof Submission submission && !submission.refused) {
-        submission.outcome = outcome;
-        submission.applied.accept(outcome);
+        submission.onApplied(outcome);
         break;
       }
     }

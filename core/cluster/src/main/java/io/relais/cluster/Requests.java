@@ -6,6 +6,7 @@ import io.relais.storage.KeptState;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
+import io.relais.storage.RetainedQuery;
 import io.relais.storage.State;
 import io.relais.storage.State.RetainedPage;
 import io.relais.storage.StreamBlock;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: each lane belongs to its loop, the rest to the applier. Limits: if more than
 /// [#CONGESTED_AT] requests or [#CONGESTED_BYTES] are waiting, loops stop reading from publishers.
-/// Offered messages have their own limit, [#OFFERED_BYTES_MAX].
+/// Offered messages have their own limit, [#OFFERED_BYTES_MAX], and so have [PageReads].
 final class Requests {
   private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
   private static final int CONGESTED_AT = 50_000;
@@ -40,6 +42,7 @@ final class Requests {
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong offeredBytes = new AtomicLong();
   private final List<LoopLane> answered = new ArrayList<>(); // the applier's
+  private final PageReads pages = new PageReads(this::wake);
   private volatile @Nullable Thread applier;
   private volatile boolean isWoken; // waiting for a lock can consume the permit of `unpark`
 
@@ -86,6 +89,31 @@ final class Requests {
     }
   }
 
+  /// Runs the reads among the requests, unless they must wait for [#answerDeferred].
+  void ask(Iterable<Request> some, State state) {
+    for (Request request : some) {
+      if (request instanceof Read<?> read) {
+        request.isDeferred = read.size != null && pages.defers(read);
+        if (!request.isDeferred) {
+          read.ask(state);
+        }
+      }
+    }
+  }
+
+  /// Called between batches, when all earlier effects and answers have left.
+  ///
+  /// @return whether there was a read that could continue
+  boolean answerDeferred(State state) {
+    List<Request> done = pages.readDeferred(state);
+    if (done.isEmpty()) {
+      return false;
+    }
+    done.forEach(request -> request.isDeferred = false);
+    answer(done);
+    return true;
+  }
+
   /// Removes requests from the number of waiting ones.
   void onApplied(Collection<Request> applied) {
     count(applied, -1);
@@ -111,6 +139,9 @@ final class Requests {
   /// Returns requests with their answers, with one task for each loop. Clears the list.
   void answer(List<Request> all) {
     for (Request request : all) {
+      if (request.isDeferred) {
+        continue;
+      }
       if (request.lane.answers == null) {
         request.lane.answers = new ArrayList<>();
         answered.add(request.lane);
@@ -130,12 +161,16 @@ final class Requests {
     answered.clear();
   }
 
-  private static void answerEach(List<Request> requests) {
+  private void answerEach(List<Request> requests) {
     for (Request request : requests) {
       try {
         request.answer();
       } catch (RuntimeException e) { // must not hold up the answers behind it
         LOG.error("A response from the store was lost because of an internal error", e);
+      } finally {
+        if (request.pageBytes > 0) {
+          pages.release(request.pageBytes);
+        }
       }
     }
   }
@@ -143,9 +178,21 @@ final class Requests {
   /// A command or a question, with its answer.
   abstract static sealed class Request {
     private final LoopLane lane;
+    private boolean isDeferred;
+    private long pageBytes;
 
     Request(LoopLane lane) {
       this.lane = lane;
+    }
+
+    final PageReads pages() {
+      return lane.pages();
+    }
+
+    /// Counts the messages in its answer until the loop has handled them.
+    final void chargePage(long bytes) {
+      pageBytes = bytes;
+      pages().charge(bytes);
     }
 
     /// Whether a client waits until this is on disk.
@@ -167,7 +214,7 @@ final class Requests {
 
     Lane.@Nullable Series series;
 
-    /// In a cluster: runs on the applier's thread.
+    /// Runs on the applier's thread.
     Consumer<Outcome> applied = unused -> {};
 
     /// Set by the applier.
@@ -182,6 +229,20 @@ final class Requests {
       this.command = command;
       this.listener = listener;
       this.awaited = awaited;
+    }
+
+    /// Called by the applier when it has applied the command.
+    void onApplied(Outcome result) {
+      outcome = result;
+      // A command cannot wait for its turn as a read does.
+      if (result instanceof Outcome.RetainedQueued queued && !queued.direct().isEmpty()) {
+        if (pages().hasRoom()) {
+          chargePage(bytesOf(queued.direct()));
+        } else {
+          outcome = queued.withoutDirect();
+        }
+      }
+      applied.accept(outcome);
     }
 
     @Override
@@ -220,6 +281,7 @@ final class Requests {
     private final Consumer<T> listener;
     final boolean isImmediate;
     private boolean needsSync;
+    private @Nullable ToLongFunction<T> size; // of a page; null: it never waits for its turn
     private @Nullable T found;
 
     private Read(
@@ -235,7 +297,11 @@ final class Requests {
 
     /// Runs on the applier's thread.
     void ask(State state) {
-      found = question.apply(state);
+      T answer = question.apply(state);
+      found = answer;
+      if (size != null) {
+        chargePage(size.applyAsLong(answer));
+      }
     }
 
     @Override
@@ -249,19 +315,36 @@ final class Requests {
     }
   }
 
+  private static long bytesOf(List<Message> messages) {
+    return messages.stream().mapToLong(Message::bytes).sum();
+  }
+
+  private static long bytesOfEntries(List<QueueEntry> entries) {
+    long bytes = 0;
+    for (QueueEntry entry : entries) {
+      bytes += entry.bytes();
+    }
+    return bytes;
+  }
+
   final class LoopLane implements Lane {
     private final Executor loop;
     private List<Request> gathered = new ArrayList<>(); // in this turn; the loop's
     private long offeredInTurn; // bytes; the loop's
+    private long submittedInTurn; // bytes; the loop's
     private @Nullable List<Request> answers; // of this batch; the applier's
 
     LoopLane(Executor loop) {
       this.loop = loop;
     }
 
+    private PageReads pages() {
+      return pages;
+    }
+
     @Override
     public void submit(Command command, Consumer<Outcome> outcome) {
-      gathered.add(new Submission(this, command, outcome, true));
+      add(new Submission(this, command, outcome, true));
     }
 
     @Override
@@ -273,7 +356,12 @@ final class Requests {
       var submission = new Submission(this, command, outcome, true);
       submission.series = series;
       submission.applied = applied;
+      add(submission);
+    }
+
+    private void add(Submission submission) {
       gathered.add(submission);
+      submittedInTurn += submission.bytes();
     }
 
     @Override
@@ -312,12 +400,11 @@ final class Requests {
         int entriesMax,
         long bytesMax,
         Consumer<List<QueueEntry>> page) {
-      gathered.add(
-          new Read<>(
-              this,
-              true,
-              state -> state.readQueue(clientId, fromSequence, entriesMax, bytesMax),
-              page));
+      readPage(
+          true,
+          state -> state.readQueue(clientId, fromSequence, entriesMax, bytesMax),
+          Requests::bytesOfEntries,
+          page);
     }
 
     @Override
@@ -327,13 +414,41 @@ final class Requests {
         int entriesMax,
         long bytesMax,
         Consumer<List<QueueEntry>> page) {
-      read(state -> state.readShared(filter, fromSequence, entriesMax, bytesMax), page);
+      readPage(
+          false,
+          state -> state.readShared(filter, fromSequence, entriesMax, bytesMax),
+          Requests::bytesOfEntries,
+          page);
     }
 
     @Override
     public void readRetained(
         String filter, @Nullable String after, int limit, Consumer<RetainedPage> page) {
-      read(state -> state.readRetained(filter, after, limit), page);
+      readPage(
+          false,
+          state -> state.readRetained(filter, after, limit),
+          found -> bytesOf(found.messages()),
+          page);
+    }
+
+    @Override
+    public void readRetained(
+        List<RetainedQuery> queries, int limit, Consumer<List<RetainedPage>> found) {
+      readPage(
+          false,
+          state -> state.readRetained(queries, limit),
+          all -> all.stream().mapToLong(page -> bytesOf(page.messages())).sum(),
+          found);
+    }
+
+    private <T> void readPage(
+        boolean isImmediate,
+        Function<State, T> question,
+        ToLongFunction<T> size,
+        Consumer<T> answer) {
+      var read = new Read<>(this, isImmediate, question, answer);
+      read.size = size;
+      gathered.add(read);
     }
 
     @Override
@@ -345,16 +460,12 @@ final class Requests {
 
     @Override
     public <T> void look(Function<KeptState, T> question, Consumer<T> answer) {
-      read(question, answer);
+      gathered.add(new Read<>(this, false, question, answer));
     }
 
     @Override
     public <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer) {
       gathered.add(new Read<>(this, true, question, answer));
-    }
-
-    private <T> void read(Function<? super State, T> question, Consumer<T> answer) {
-      gathered.add(new Read<>(this, false, question, answer));
     }
 
     @Override
@@ -366,13 +477,14 @@ final class Requests {
       gathered = new ArrayList<>();
       count(batch, 1);
       offeredInTurn = 0;
+      submittedInTurn = 0;
       arrived.add(batch);
       wake();
     }
 
     @Override
     public boolean isCongested() {
-      return waiting.get() > CONGESTED_AT || waitingBytes.get() > CONGESTED_BYTES;
+      return waiting.get() > CONGESTED_AT || waitingBytes.get() + submittedInTurn > CONGESTED_BYTES;
     }
   }
 }

@@ -131,6 +131,32 @@ class StoreTest {
   }
 
   @Test
+  void reads_wait_until_the_loops_have_handled_earlier_pages_but_commands_do_not()
+      throws Exception {
+    Message large = Message.of("large", new byte[(int) PageReads.BYTES_MAX], 0, true);
+    lane.submit(new Command.Append(large, "", 0, 0, List.of(), 0), _ -> {});
+    lane.flush();
+    loop.runOne();
+    var busyLoop = new HandLoop();
+    Lane busy = store.lane(busyLoop.tasks::add);
+    busy.readRetained("large", null, 1, _ -> {});
+    busy.flush();
+    List<String> answers = new ArrayList<>();
+
+    lane.readRetained("large", null, 1, page -> answers.add(page.messages().getFirst().topic()));
+    lane.submit(
+        new Command.Append(Message.of("small", new byte[1], 1, true), "", 0, 0, List.of(), 0),
+        _ -> answers.add("stored"));
+    lane.flush();
+    loop.runOne();
+    assertThat(answers).containsExactly("stored");
+
+    busyLoop.runOne();
+    loop.runOne();
+    assertThat(answers).containsExactly("stored", "large");
+  }
+
+  @Test
   void nothing_leaves_before_the_flush_and_outcomes_come_in_order_as_one_task() throws Exception {
     List<String> order = new ArrayList<>();
     for (int i = 0; i < 100; i++) {

@@ -66,6 +66,11 @@ public final class PublishView {
     forwardableLength -= next - (value - 1);
   }
 
+  /// Lets the garbage collector free the array. The view is invalid until the next packet.
+  public void forgetArray() {
+    array = new byte[0];
+  }
+
   public byte[] array() {
     return array;
   }

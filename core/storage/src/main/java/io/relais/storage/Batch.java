@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the applier.
 final class Batch {
   private static final int LONG_BYTES = 8 << 20;
+  private static final int KEPT_VALUE_BYTES_MAX = 4 << 20;
 
   private final Tables tables;
   private final Writes writes = new Writes();
@@ -73,5 +74,6 @@ final class Batch {
     writes.head(head);
     tables.write(writes, sync);
     overlay.clear();
+    value.clearAndShrink(KEPT_VALUE_BYTES_MAX);
   }
 }

@@ -2,14 +2,19 @@ package io.relais.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
-/// A message, independent of the MQTT version. Immutable: do not change its arrays.
+/// A message, independent of the MQTT version. Its contents are immutable: do not change its
+/// arrays.
 public final class Message {
   /// The memory that a message needs besides its contents, in bytes.
   static final int OVERHEAD_BYTES = 112;
 
   private static final byte[] EMPTY = {};
+
+  private static final AtomicIntegerFieldUpdater<Message> HOLDERS =
+      AtomicIntegerFieldUpdater.newUpdater(Message.class, "holders");
 
   private final String topic;
   private final byte[] topicBytes;
@@ -19,6 +24,9 @@ public final class Message {
   private final boolean retain;
   private final long expiresAtMillis;
   private final @Nullable String publisher;
+
+  @SuppressWarnings("UnusedVariable") // used through HOLDERS
+  private volatile int holders;
 
   /// @param topicBytes the topic in UTF-8
   /// @param properties the properties that are forwarded unchanged, encoded as in MQTT 5.0 but
@@ -58,6 +66,14 @@ public final class Message {
 
   public Message withExpiry(long atMillis) {
     return new Message(topic, topicBytes, payload, properties, qos, retain, atMillis, publisher);
+  }
+
+  /// The same message with an array of equal contents, which other messages may share.
+  public Message withPayload(byte[] equal) {
+    return equal == payload
+        ? this
+        : new Message(
+            topic, topicBytes, equal, properties, qos, retain, expiresAtMillis, publisher);
   }
 
   /// The same message with another topic and a later expiry.
@@ -112,6 +128,19 @@ public final class Message {
   /// The size that counts against limits.
   public int bytes() {
     return OVERHEAD_BYTES + topicBytes.length + payload.length + properties.length;
+  }
+
+  /// Counts a session that keeps this object in memory, so that a budget can charge it only once.
+  /// Any thread.
+  ///
+  /// @return whether it is the first holder
+  public boolean addHolder() {
+    return HOLDERS.getAndIncrement(this) == 0;
+  }
+
+  /// @return whether it was the last holder
+  public boolean removeHolder() {
+    return HOLDERS.decrementAndGet(this) == 0;
   }
 
   @Override

@@ -95,12 +95,27 @@ public sealed interface Outcome {
   /// @param next the value of `after` for the next page; null: there are no more
   /// @param firstSequence of the entries that the other messages have in the session's queue
   /// @param endSequence one past the last of these entries
+  /// @param omitsDirect whether `direct` was emptied to save memory, so that the caller must read
+  ///   those messages itself
   record RetainedQueued(
-      List<Message> direct, @Nullable String next, long firstSequence, long endSequence)
+      List<Message> direct,
+      @Nullable String next,
+      long firstSequence,
+      long endSequence,
+      boolean omitsDirect)
       implements Outcome {
+    public RetainedQueued(
+        List<Message> direct, @Nullable String next, long firstSequence, long endSequence) {
+      this(direct, next, firstSequence, endSequence, false);
+    }
+
     /// As in release 1.1.0.
     public RetainedQueued(List<Message> direct, @Nullable String next) {
       this(direct, next, 0, 0);
+    }
+
+    public RetainedQueued withoutDirect() {
+      return new RetainedQueued(List.of(), next, firstSequence, endSequence, true);
     }
   }
 

@@ -26,6 +26,25 @@ public final class RetainedMessages {
   private static final int STEPS_MAX = 20_000;
   private static final long PAGE_BYTES_MAX = 8 << 20;
 
+  /// For a page of several filters. A subscriber may have to read it again, so it is smaller.
+  private static final long SHARED_PAGE_BYTES_MAX = 1 << 20;
+
+  /// What a page still has room for.
+  private static final class Room {
+    int messages;
+    long bytes;
+    int steps = STEPS_MAX;
+
+    Room(int messages, long bytes) {
+      this.messages = messages;
+      this.bytes = bytes;
+    }
+
+    boolean isFull() {
+      return messages <= 0 || bytes <= 0;
+    }
+  }
+
   /// The details of a retained message.
   ///
   /// @param expiryNumber the number of its expiry in the [Schedule]; 0: it does not expire
@@ -224,6 +243,10 @@ public final class RetainedMessages {
   ///
   /// @param after the last topic of the previous page; null: start with the first
   Page match(String filter, @Nullable String after, int limit) {
+    return match(filter, after, new Room(limit, PAGE_BYTES_MAX));
+  }
+
+  private Page match(String filter, @Nullable String after, Room room) {
     var wanted = RetainedFilter.of(filter);
     List<Found> found = new ArrayList<>();
     byte[] from =
@@ -231,8 +254,6 @@ public final class RetainedMessages {
             ? wanted.first()
             : Keys.retained(batch.key, after.getBytes(UTF_8)).u1(0).copy();
     // With a 0 at the end, this finds the first subtopic, or else the next topic.
-    int steps = 0;
-    long bytes = 0;
     // The cursor ends after the last key that can match, because there may be many deleted keys
     // after it.
     try (Cursor cursor = batch.cursor(from, wanted.behind())) {
@@ -243,19 +264,20 @@ public final class RetainedMessages {
           return new Page(found, null);
         }
         if (seekKey == null) {
-          if (found.size() >= limit || bytes >= PAGE_BYTES_MAX) {
+          if (room.isFull()) {
             return new Page(found, found.getLast().message.topic());
           }
           Found match = decode(cursor.value());
           if (!match.message.isExpired(progress.nowMillis())) {
             found.add(match);
-            bytes += match.message.bytes();
+            room.messages--;
+            room.bytes -= match.message.bytes();
           }
           cursor.next();
         } else {
           cursor.seek(seekKey);
         }
-        if (++steps >= STEPS_MAX) {
+        if (--room.steps <= 0) {
           return new Page(found, topic(key));
         }
       }
@@ -265,7 +287,23 @@ public final class RetainedMessages {
 
   /// See [KeptState#readRetained].
   State.RetainedPage read(String filter, @Nullable String after, int limit) {
-    Page page = match(filter, after, limit);
+    return withoutDetails(match(filter, after, limit));
+  }
+
+  /// See [State#readRetained(List, int)].
+  List<State.RetainedPage> read(List<RetainedQuery> queries, int limit) {
+    var room = new Room(limit, SHARED_PAGE_BYTES_MAX);
+    List<State.RetainedPage> pages = new ArrayList<>();
+    for (RetainedQuery query : queries) {
+      pages.add(withoutDetails(match(query.filter(), query.after(), room)));
+      if (room.isFull() || room.steps <= 0) {
+        break;
+      }
+    }
+    return pages;
+  }
+
+  private static State.RetainedPage withoutDetails(Page page) {
     List<Message> messages = new ArrayList<>(page.messages.size());
     long[] storedAtMillis = new long[page.messages.size()];
     for (Found found : page.messages) {

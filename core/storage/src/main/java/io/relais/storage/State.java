@@ -533,6 +533,14 @@ public final class State implements KeptState, AutoCloseable {
     return retained.read(filter, after, limit);
   }
 
+  /// Reads the retained messages of several filters, until they add up to the size of one page.
+  ///
+  /// @param limit the number of messages for all filters together
+  /// @return a page for each of the first queries, at least one. Only the last can be incomplete
+  public List<RetainedPage> readRetained(List<RetainedQuery> queries, int limit) {
+    return retained.read(queries, limit);
+  }
+
   /// A page of retained messages.
   ///
   /// @param storedAtMillis when each message was stored, in log time

@@ -5,6 +5,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.relais.broker.connection.LoopParts;
 import io.relais.broker.count.Drops;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.rate.RateSettings;
 import io.relais.broker.routing.Delivery;
@@ -79,13 +80,14 @@ public class OutputBenchmark {
           store.node(),
           channel.eventLoop(),
           store.lane(channel.eventLoop()),
+          new NodeBudgets(SETTINGS.memoryBytes()),
           store::logTimeMillis,
           drops,
           tree::meterDrop,
           () -> Tenancy.NONE);
   private final LoopParts parts =
       LoopParts.of(loop, SETTINGS, router, new SessionRegistry(store), new AtomicInteger());
-  private final Outbox outbox = new Outbox(loop, parts.buffers(), parts.directMemory(), channel);
+  private final Outbox outbox = new Outbox(loop, parts.buffers(), channel);
   private final Delivery delivery = parts.distributor().delivery();
   private final Route route = router.route(TOPIC, TOPIC.getBytes(StandardCharsets.UTF_8));
   private final PublishView view = new PublishView();

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Limits the memory of unfinished things on one event loop: handshakes, logins and incomplete
 /// packets. If there is no more room, the oldest holder must go. So clients that never finish
@@ -12,8 +14,11 @@ import java.util.function.LongSupplier;
 /// could finish in a rush. If all are newer than that, the new one must go. If a holder keeps
 /// sending, [#checkProgress] gives it more time.
 ///
-/// Owner: the event loop. Any thread may call [#bytes()]. Limits: a [ByteBudget]. Each holder
-/// counts for at most half of it, so a very large one is still possible.
+/// All loops share one [Budget]. A loop cannot end the holders of another loop, so it may exceed
+/// the budget by what they have held for too long. The other loops then end these holders.
+///
+/// Owner: the event loop. Limits: each holder counts for at most half of the budget, so a very
+/// large one is still possible. The budget is exceeded by at most half.
 public final class HeldMemory {
   static final long TIMEOUT_NANOS = 2_000_000_000;
   private static final int CHECKS_MAX = 128; // in which all has to come
@@ -32,21 +37,55 @@ public final class HeldMemory {
   /// @param received the amount when its time started
   private record Held(long bytes, long sinceNanos, long received) {}
 
+  /// Owner: any thread.
+  public static final class Budget {
+    private final long max;
+    private final AtomicLong used = new AtomicLong();
+    private final AtomicLong overdue = new AtomicLong(); // of holders whose time is over
+
+    public Budget(long max) {
+      this.max = max;
+    }
+
+    public long usedBytes() {
+      return used.get();
+    }
+
+    private boolean take(long bytes, long excessMax) {
+      if (used.addAndGet(bytes) <= max + excessMax) {
+        return true;
+      }
+      giveBack(bytes);
+      return false;
+    }
+
+    private void giveBack(long bytes) {
+      used.addAndGet(-bytes);
+    }
+  }
+
   private final long max;
-  private final ByteBudget budget;
+  private final Budget budget;
   private final LongSupplier nanoTime;
   private final LinkedHashMap<Holder, Held> holders =
       new LinkedHashMap<>(); // who began first, first
 
+  private long overdueBytes; // this loop's part of the budget's
+
+  /// With a budget of its own.
   public HeldMemory(long max, LongSupplier nanoTime) {
-    this.max = max;
-    this.budget = new ByteBudget(max);
+    this(new Budget(max), nanoTime);
+  }
+
+  public HeldMemory(Budget budget, LongSupplier nanoTime) {
+    this.max = budget.max;
+    this.budget = budget;
     this.nanoTime = nanoTime;
   }
 
-  /// The memory in use. Any thread.
+  /// The memory that all loops use. Any thread.
   public long bytes() {
-    return budget.taken();
+    return budget.usedBytes();
   }
 
   public boolean isHalfFull() {
@@ -113,16 +152,42 @@ public final class HeldMemory {
   }
 
   private boolean makeRoom(long bytes, Holder forWhom) {
-    while (!budget.take(bytes)) {
-      Map.Entry<Holder, Held> first = holders.firstEntry();
-      if (first == null
-          || first.getKey() == forWhom
-          || nanoTime.getAsLong() - first.getValue().sinceNanos < TIMEOUT_NANOS) {
-        return false;
+    while (!budget.take(bytes, 0)) {
+      if (!crowdOutOldest(forWhom)) {
+        return budget.take(bytes, Math.min(budget.overdue.get() - overdueBytes, max / 2));
       }
-      crowdOut(first.getKey());
     }
     return true;
+  }
+
+  /// Called several times per second.
+  public void makeRoomForOtherLoops() {
+    boolean hasMore = true;
+    while (hasMore && bytes() > max) {
+      hasMore = crowdOutOldest(null);
+    }
+    long overdue =
+        bytes() < max / 2
+            ? 0
+            : holders.values().stream().takeWhile(this::isOverdue).mapToLong(Held::bytes).sum();
+    if (overdue != overdueBytes) {
+      budget.overdue.addAndGet(overdue - overdueBytes);
+      overdueBytes = overdue;
+    }
+  }
+
+  /// @return false if the oldest holder may stay
+  private boolean crowdOutOldest(@Nullable Holder spared) {
+    Map.Entry<Holder, Held> first = holders.firstEntry();
+    if (first == null || first.getKey() == spared || !isOverdue(first.getValue())) {
+      return false;
+    }
+    crowdOut(first.getKey());
+    return true;
+  }
+
+  private boolean isOverdue(Held held) {
+    return nanoTime.getAsLong() - held.sinceNanos >= TIMEOUT_NANOS;
   }
 
   private void crowdOut(Holder who) {

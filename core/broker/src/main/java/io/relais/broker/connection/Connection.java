@@ -64,6 +64,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
   /// How long the store may be unresponsive before publishers are disconnected.
   private static final long PUBLISH_STORE_MILLIS = 30_000;
 
+  private static final int LARGE_READ_BYTES = 16 * 1024;
+
   static final String NO_MAJORITY = "this node cannot reach a majority of its cluster";
 
   private final Services services;
@@ -96,7 +98,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
             ? packetBytesMax
             : packetBytesMax - BrokerSettings.PACKET_OVERHEAD_BYTES;
     loop.updateTime();
-    var outbox = new Outbox(loop, parts.buffers(), parts.directMemory(), channel);
+    var outbox = new Outbox(loop, parts.buffers(), channel);
     this.trace = new ConnectionTrace(parts.timeline(), services.watches(), outbox, peer.address());
     this.replies = new Replies(outbox, trace);
     this.life =
@@ -174,9 +176,16 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void onInput(ByteBuf in) {
+    loop.inbox().run(); // this input may be the reaction to a message that is still in there
     loop.updateTime();
-    loop.counters().add(Counter.BYTES_RECEIVED, in.readableBytes());
-    reader.read(in);
+    int bytes = in.readableBytes();
+    loop.counters().add(Counter.BYTES_RECEIVED, bytes);
+    if (!life.isOver()) {
+      reader.read(in);
+    }
+    if (bytes >= LARGE_READ_BYTES) {
+      onInputComplete(); // more reads follow in this turn
+    }
   }
 
   @Override
@@ -196,6 +205,13 @@ public final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     assert loop.inEventLoop();
+    if (channel.isWritable()) {
+      // As a task, because a write in the middle of a delivery can cause this event.
+      loop.eventLoop().execute(this::onRoom);
+    }
+  }
+
+  private void onRoom() {
     if (channel.isWritable()) {
       outbox().onRoom();
       reader.resume(PauseReason.OUTPUT);
@@ -289,6 +305,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void onPacket(Session session, Packet packet) throws MalformedPacket {
+    parts.distributor().deliverOwn(); // the client may subscribe to what it has just published
     switch (packet) {
       case Packet.Subscribe subscribe -> {
         var request =

@@ -2,7 +2,6 @@ package io.relais.broker.connection;
 
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.Outbox;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -52,9 +51,5 @@ public final class LoopConnections {
   /// Runs an action for each connection, on the loop. Any thread.
   public void submitForEach(Consumer<Connection> action) {
     loop.eventLoop().execute(() -> forEach(action));
-  }
-
-  List<Outbox> outboxes() {
-    return connections.stream().map(Connection::outbox).toList();
   }
 }

@@ -3,7 +3,6 @@ package io.relais.broker.connection;
 import io.relais.broker.NodeSettings;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.loop.BufferPool;
-import io.relais.broker.loop.DirectMemory;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.loop.TimerWheel;
@@ -31,7 +30,6 @@ public record LoopParts(
     Loop loop,
     BufferPool buffers,
     LoopBudgets budgets,
-    DirectMemory directMemory,
     LoopConnections connections,
     TimerWheel wheel,
     Distributor distributor,
@@ -42,6 +40,8 @@ public record LoopParts(
     DeviceMemory devices,
     SessionRecheck.Queues rechecks)
     implements Session.LoopServices {
+  /// How long spare arrays are kept without being used.
+  private static final long TRIM_MILLIS = 3_000;
 
   /// @param connectionCount counts the connections of all loops
   public static LoopParts of(
@@ -63,9 +63,8 @@ public record LoopParts(
     var connections = new LoopConnections(loop, connectionCount);
     return new LoopParts(
         loop,
-        new BufferPool(node.memoryBytes() / loops),
-        new LoopBudgets(node.memoryBytes(), loops),
-        new DirectMemory(loop, connections::outboxes, node.memoryBytes(), loops),
+        new BufferPool(loop.budgets().spareArrays()),
+        loop.budgets(),
         connections,
         new TimerWheel(),
         new Distributor(loop, router, tracing),
@@ -87,6 +86,8 @@ public record LoopParts(
     distributor.start(all);
     every(Loop.TICK_MILLIS, this::onTick);
     every(1_000, () -> onSecond(store.silentMillis()));
+    every(TRIM_MILLIS, buffers::trim);
+    every(TRIM_MILLIS, distributor::trim);
   }
 
   private void every(long millis, Runnable task) {
@@ -98,7 +99,6 @@ public record LoopParts(
     traces.onTick();
     replays.onTick();
     wheel.advance(loop.nowMillis());
-    directMemory.onTick();
     slow.tick(loop.nowMillis());
   }
 

@@ -114,6 +114,9 @@ final class PacketReader {
 
   private void handle(byte[] array, int end) {
     int handled = handlePackets(array, end);
+    if (array.length > buffers.input().length) {
+      buffers.publishView().forgetArray();
+    }
     if (life.isOver()) {
       unfinished.end(false);
     } else {

@@ -9,8 +9,8 @@ import io.relais.broker.loop.LoopBudgets;
 /// arrives while reading is paused. The array grows with the received bytes. So a client cannot use
 /// memory just by announcing a large packet.
 ///
-/// Owner: the connection's loop. Limits: [HeldMemory] limits all connections of a loop together.
-/// The first [#FREE_BYTES] of each connection do not count.
+/// Owner: the connection's loop. Limits: [HeldMemory] limits all connections together. The first
+/// [#FREE_BYTES] of each connection do not count.
 final class UnfinishedInput implements HeldMemory.Holder {
   private static final byte[] NONE = {};
   private static final int SPARE_BYTES = 256;

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Messages that reach transient subscribers when the store applies them: wills, delayed messages,
-/// and in a cluster everything that goes through the log. The first loop routes all of them, so
-/// subscribers on all nodes get them in the order of the log.
+/// stored QoS 2 messages, and in a cluster everything that goes through the log. The first loop
+/// routes all of them, so subscribers on all nodes get them in the order of the log.
 ///
 /// Owner: the applier. Any loop may call [#append]. Limits: those of [LoopBackpressure].
 public final class AppliedMessages {
@@ -36,7 +36,7 @@ public final class AppliedMessages {
     this.inflow = inflow;
   }
 
-  /// Sends a message of this node through the log of the cluster.
+  /// Submits a message of this node, and delivers it when the store has applied it.
   ///
   /// @param send delivers the message on this node, unless the store refuses it
   /// @param stored receives the store's response, on the loop

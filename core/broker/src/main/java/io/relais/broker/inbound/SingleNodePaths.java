@@ -1,6 +1,7 @@
 package io.relais.broker.inbound;
 
 import io.relais.broker.AckLevel;
+import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
@@ -13,16 +14,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The paths of one publisher on a single node. Connected subscribers get a message immediately,
-/// even if it goes to the store. Only QoS 2 waits for the store, which finds duplicates.
+/// even if it goes to the store. Only QoS 2 waits for the store, which finds duplicates. It is then
+/// delivered in the order of the store, see [AppliedMessages].
 ///
 /// Owner: the publisher's loop.
 public final class SingleNodePaths implements PublishPaths {
   private final Distributor distributor;
+  private final AppliedMessages applied;
   private final AckLevel storedLevel;
   private final int[] inTransit = new int[3]; // messages in flight to the store, by QoS
   private Runnable writeObserver = () -> {};
 
-  public SingleNodePaths(Distributor distributor, AckLevel storedLevel) {
+  public SingleNodePaths(Distributor distributor, AppliedMessages applied, AckLevel storedLevel) {
+    this.applied = applied;
     this.distributor = distributor;
     this.storedLevel = storedLevel;
   }
@@ -88,16 +92,24 @@ public final class SingleNodePaths implements PublishPaths {
       @Nullable MessageTrace trace,
       Consumer<Outcome> answered) {
     int qos = append.message().qos();
-    if (qos < 2) {
-      distributor.distribute(route, members, true);
-    }
     inTransit[qos]++;
+    if (qos == 2) {
+      applied.append(
+          distributor.loop(),
+          append,
+          series,
+          to -> to.distributeStored(append.message(), route, members, trace),
+          answered,
+          () -> {
+            inTransit[2]--;
+            writeObserver.run();
+          });
+      return;
+    }
+    distributor.distribute(route, members, true);
     Consumer<Outcome> stored =
         outcome -> {
           inTransit[qos]--;
-          if (qos == 2 && outcome instanceof Outcome.Appended appended && !appended.duplicate()) {
-            distributor.distributeStored(append.message(), route, members, trace);
-          }
           answered.accept(outcome);
           writeObserver.run();
         };

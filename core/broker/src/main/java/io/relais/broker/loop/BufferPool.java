@@ -12,15 +12,15 @@ import java.util.concurrent.atomic.AtomicLong;
 /// The buffers that the connections of a loop share: some for the duration of one call, and arrays
 /// that they borrow.
 ///
-/// Owner: the loop. Any thread may call [#borrowedBytes].
+/// Owner: the loop. Any thread may call [#borrowedBytes]. Limits: spare arrays count in a budget of
+/// the node, and are kept only while they are needed.
 public final class BufferPool {
   static final int OUTPUT_BYTES = 256 * 1024;
   private static final int INPUT_BYTES = 256 * 1024;
   private static final int ARRAY_BYTES = 1024;
   private static final int ARRAY_CLASSES = 12; // 1 KiB to 2 MiB
   private static final int CLOSELY_BYTES = 512 * 1024;
-  private static final int SPARE_BYTES_MIN = 2 << 20;
-  private static final int SPARE_BYTES_MAX = 4 << 20;
+  private static final int SPARE_BYTES_MAX = 4 << 20; // of each class
 
   private final byte[] input = new byte[INPUT_BYTES];
   private final ByteBuf output = Unpooled.directBuffer(OUTPUT_BYTES, OUTPUT_BYTES);
@@ -29,11 +29,11 @@ public final class BufferPool {
   private final List<ArrayDeque<byte[]>> spare = new ArrayList<>();
   private final AtomicLong borrowedBytes = new AtomicLong(); // only the loop adds
 
-  private final int spareBytes; // that each class may keep
+  private final int[] unneeded = new int[ARRAY_CLASSES]; // the fewest spares since the last trim
+  private final SharedBudget.Share spareBudget;
 
-  /// @param memoryBytes the loop's share of the broker's memory
-  public BufferPool(long memoryBytes) {
-    spareBytes = Math.clamp(memoryBytes / 256, SPARE_BYTES_MIN, SPARE_BYTES_MAX);
+  public BufferPool(SharedBudget.Share spareBudget) {
+    this.spareBudget = spareBudget;
     for (int i = 0; i < ARRAY_CLASSES; i++) {
       spare.add(new ArrayDeque<>());
     }
@@ -61,7 +61,12 @@ public final class BufferPool {
     for (int i = 0, size = ARRAY_BYTES; i < ARRAY_CLASSES; i++, size *= 2) {
       if (n <= size) {
         byte[] array = spare.get(i).poll();
-        return lent(array != null ? array : new byte[size]);
+        if (array == null) {
+          return lent(new byte[size]);
+        }
+        spareBudget.charge(-size);
+        unneeded[i] = Math.min(unneeded[i], spare.get(i).size());
+        return lent(array);
       }
     }
     return lent(new byte[n]);
@@ -93,8 +98,19 @@ public final class BufferPool {
     int i = Integer.numberOfTrailingZeros(array.length / ARRAY_BYTES);
     if (i < ARRAY_CLASSES
         && array.length == ARRAY_BYTES << i
-        && spare.get(i).size() < spareBytes / array.length) {
+        && spare.get(i).size() < SPARE_BYTES_MAX / array.length
+        && spareBudget.tryCharge(array.length)) {
       spare.get(i).push(array);
+    }
+  }
+
+  /// Frees the spare arrays that nobody has needed since the last call.
+  public void trim() {
+    for (int i = 0; i < ARRAY_CLASSES; i++) {
+      for (; unneeded[i] > 0; unneeded[i]--) {
+        spareBudget.charge(-spare.get(i).removeLast().length);
+      }
+      unneeded[i] = spare.get(i).size();
     }
   }
 

@@ -1,72 +1,99 @@
 package io.relais.broker.loop;
 
-import io.netty.util.internal.PlatformDependent;
-import java.util.ArrayList;
+import io.relais.broker.loop.SharedBudget.Share;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.concurrent.Executor;
 
-/// The off-heap memory that Netty uses for sockets, mostly for data that clients have not read yet.
-/// When usage exceeds half of the limit, unread data is reduced to a quarter of the limit, to leave
-/// room for other clients.
+/// Watches the clients whose sockets have not accepted all of their output. That output is in
+/// direct memory.
 ///
-/// Owner: the loop whose clients it closes.
-public final class DirectMemory {
-  private final Loop loop;
-  private final Supplier<List<Outbox>> outboxes;
-  private final long bytesMax;
-  private final int loops;
-  private boolean relieving;
+/// When it fills a quarter of its budget, memory is *scarce*, and each [Outbox] passes on only a
+/// few KiB at a time. So it takes thousands of such clients to fill the rest. From three quarters
+/// on, clients that have stopped reading are disconnected, and at the limit, also the slowest
+/// others.
+///
+/// Owner: the loop whose clients it disconnects.
+final class DirectMemory {
+  /// A client that accepts nothing for this long has stopped reading.
+  static final long STOPPED_MILLIS = 2_000;
 
-  /// @param outboxes the outboxes of all clients of the loop
-  /// @param memoryBytes the memory of the broker. It is the limit if the JVM allows more
-  public DirectMemory(Loop loop, Supplier<List<Outbox>> outboxes, long memoryBytes, int loops) {
+  /// The same for a client that only makes others wait for [MessageMemory], which is less urgent.
+  static final long STALLED_MILLIS = 10_000;
+
+  /// A client with unsent output.
+  interface Reader {
+    /// How long the client has accepted nothing.
+    long idleMillis(long nowMillis);
+
+    /// Whether a payload is being written in slices.
+    boolean holdsPayload();
+
+    /// Ends the connection, and releases its memory.
+    void crowdOut();
+  }
+
+  private final Share budget;
+  private final MessageMemory messages;
+  private final Executor loop;
+  private final Set<Reader> readers = new HashSet<>();
+  private long nowMillis;
+  private boolean isCheckScheduled;
+
+  DirectMemory(Share budget, MessageMemory messages, Executor loop) {
+    this.budget = budget;
+    this.messages = messages;
     this.loop = loop;
-    this.outboxes = outboxes;
-    this.bytesMax = Math.min(memoryBytes, PlatformDependent.maxDirectMemory());
-    this.loops = loops;
   }
 
-  public void onTick() {
-    if (PlatformDependent.usedDirectMemory() > bytesMax / 2) {
-      closeSlowReaders();
+  boolean isScarce() {
+    return budget.usedBytes() > budget.bytesMax() / 4;
+  }
+
+  /// The unsent output of a client has changed its size.
+  void onUnsent(Reader reader, long bytesBefore, long bytes) {
+    budget.charge(bytes - bytesBefore);
+    if (bytes == 0) {
+      readers.remove(reader);
+    } else if (bytesBefore == 0) {
+      readers.add(reader);
+    }
+    if (bytes > bytesBefore && budget.isFull() && !isCheckScheduled) {
+      isCheckScheduled = true;
+      loop.execute(this::check); // later, because the caller may be in the middle of a delivery
     }
   }
 
-  /// Frees memory without waiting for the next tick if direct memory is nearly exhausted.
-  void beforeAllocating() {
-    if (PlatformDependent.usedDirectMemory() > bytesMax / 4 * 3) {
-      relieveLater();
-    }
+  void onTick(long millis) {
+    nowMillis = millis;
+    check();
   }
 
-  /// Closes the slowest clients if direct memory is running out. This happens later, because the
-  /// caller may be in the middle of a delivery.
-  private void relieveLater() {
-    if (!relieving) {
-      relieving = true;
-      loop.eventLoop().execute(this::closeSlowReaders);
+  private void check() {
+    isCheckScheduled = false;
+    if (!isNearlyFull() && !messages.isRoomWanted(nowMillis)) {
+      return;
     }
-  }
-
-  private void closeSlowReaders() {
-    relieving = false;
-    record Reader(Outbox outbox, long unsent, long progress) {}
-    List<Reader> readers = new ArrayList<>();
-    long unsent = 0;
-    for (Outbox outbox : outboxes.get()) {
-      long bytes = outbox.unsentBytes();
-      if (bytes > 0) {
-        readers.add(new Reader(outbox, bytes, outbox.progress()));
-        unsent += bytes;
+    record Idle(Reader reader, long millis) {}
+    List<Idle> longestFirst =
+        readers.stream()
+            .map(reader -> new Idle(reader, reader.idleMillis(nowMillis)))
+            .sorted(Comparator.comparingLong(Idle::millis).reversed())
+            .toList();
+    boolean wasFull = budget.isFull();
+    for (Idle idle : longestFirst) {
+      if (isNearlyFull() && (wasFull || idle.millis >= STOPPED_MILLIS)
+          || idle.millis >= STALLED_MILLIS
+              && idle.reader.holdsPayload()
+              && messages.isRoomWanted(nowMillis)) {
+        idle.reader.crowdOut();
       }
     }
-    readers.sort(Comparator.comparingLong(Reader::progress));
-    long most = bytesMax / 4 / loops; // of each loop
-    for (int i = 0; unsent > most; i++) {
-      Reader slowest = readers.get(i);
-      unsent -= slowest.unsent;
-      slowest.outbox.crowdOut();
-    }
+  }
+
+  private boolean isNearlyFull() {
+    return budget.usedBytes() > budget.bytesMax() / 4 * 3;
   }
 }

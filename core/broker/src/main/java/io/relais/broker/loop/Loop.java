@@ -39,6 +39,9 @@ public final class Loop {
   public static final int TICK_MILLIS = 250;
   private static final int ACKS_TIMED_OF_TICK = 64;
 
+  /// Each connection that resumes reads at least once before it can be paused again.
+  private static final int RESUMED_AT_ONCE_MAX = 256;
+
   /// Collects output of one client during a turn.
   public interface Buffered {
     void flush();
@@ -49,9 +52,15 @@ public final class Loop {
 
   /// Collects the messages for other loops and nodes during a turn.
   public interface HandOffs {
+    /// Called before the lane is flushed, so that retained messages can leave together with it.
+    void sendRetained();
+
+    /// Delivers the messages that this loop has sent through its own inbox.
+    void deliverOwn();
+
     void endTurn();
 
-    /// Whether another loop cannot keep up with this one.
+    /// Whether too many messages are on their way between loops.
     boolean isAhead();
   }
 
@@ -63,6 +72,8 @@ public final class Loop {
   private final Drops drops;
   private final ObjIntConsumer<String> meterDrop;
   private final Supplier<Tenancy> tenancy;
+  private final LoopBudgets budgets;
+  private final Inbox inbox;
   private final Counters counters = new Counters();
   private final ArrayDeque<Buffered> dirty = new ArrayDeque<>();
   private final ArrayDeque<Buffered> acknowledging = new ArrayDeque<>();
@@ -75,6 +86,7 @@ public final class Loop {
   private volatile @Nullable ControlCharacterUse controlCharacters;
   private boolean armed;
   private volatile boolean waitsForRelief;
+  private boolean isReliefScheduled;
   private int acksToTime;
   private long nowMillis;
 
@@ -86,6 +98,7 @@ public final class Loop {
       String node,
       EventLoop eventLoop,
       Lane lane,
+      NodeBudgets budgets,
       LongSupplier clock,
       Drops drops,
       ObjIntConsumer<String> meterDrop,
@@ -94,6 +107,8 @@ public final class Loop {
     this.node = node;
     this.eventLoop = eventLoop;
     this.lane = lane;
+    this.budgets = new LoopBudgets(budgets, eventLoop);
+    this.inbox = new Inbox(eventLoop);
     this.clock = clock;
     this.drops = drops;
     this.meterDrop = meterDrop;
@@ -131,6 +146,21 @@ public final class Loop {
     assert inEventLoop();
     arm();
     return lane;
+  }
+
+  /// Sends the store this turn's commands now. Use it instead of [Lane#flush].
+  public void flushLane() {
+    requireNonNull(handOffs).sendRetained();
+    lane.flush();
+  }
+
+  public LoopBudgets budgets() {
+    return budgets;
+  }
+
+  /// Any thread.
+  public Inbox inbox() {
+    return inbox;
   }
 
   public Counters counters() {
@@ -237,6 +267,7 @@ public final class Loop {
   public void onTick() {
     updateTime();
     acksToTime = ACKS_TIMED_OF_TICK;
+    budgets.onTick(nowMillis);
   }
 
   /// Makes sure that [#turn] runs after the current reads.
@@ -283,7 +314,7 @@ public final class Loop {
             .eventLoop()
             .execute(
                 () -> {
-                  other.lane().flush();
+                  other.flushLane();
                   if (left.decrementAndGet() == 0) {
                     eventLoop.execute(then);
                   }
@@ -303,10 +334,11 @@ public final class Loop {
   }
 
   private void turn() {
-    flush(acknowledging);
     boolean failed = false;
     try {
-      lane.flush();
+      requireNonNull(handOffs).deliverOwn();
+      flush(acknowledging);
+      flushLane();
       requireNonNull(handOffs).endTurn();
     } catch (RuntimeException e) { // must not prevent the rest of the turn
       LOG.error("Messages from one event loop iteration were lost because of an internal error", e);
@@ -329,13 +361,13 @@ public final class Loop {
     }
   }
 
-  /// Whether the store or another loop cannot keep up. Then connections should stop reading from
-  /// publishers.
+  /// Whether the store, another loop or the eviction of messages cannot keep up. Then connections
+  /// should stop reading from publishers.
   public boolean isOverloaded() {
-    return lane.isCongested() || isAhead();
+    return lane.isCongested() || isAhead() || budgets.messages().isEvicting();
   }
 
-  /// Whether another loop cannot keep up with this one.
+  /// Whether too many messages are on their way between loops.
   public boolean isAhead() {
     return requireNonNull(handOffs).isAhead();
   }
@@ -344,20 +376,21 @@ public final class Loop {
   public void hold(Runnable resume) {
     assert inEventLoop();
     held.add(resume);
-    if (!waitsForRelief) {
-      waitsForRelief = true;
-      checkForRelief();
-    }
+    waitsForRelief = true;
+    checkForRelief();
   }
 
   private void checkForRelief() {
+    if (isReliefScheduled || !waitsForRelief) {
+      return;
+    }
+    isReliefScheduled = true;
     var unused =
         eventLoop.schedule(
             () -> {
+              isReliefScheduled = false;
               relieve();
-              if (waitsForRelief) {
-                checkForRelief();
-              }
+              checkForRelief();
             },
             RELIEF_MILLIS,
             TimeUnit.MILLISECONDS);
@@ -369,15 +402,9 @@ public final class Loop {
 
   public void relieve() {
     assert inEventLoop();
-    if (isOverloaded()) {
-      return;
+    for (int n = Math.min(held.size(), RESUMED_AT_ONCE_MAX); n > 0 && !isOverloaded(); n--) {
+      held.remove().run();
     }
-    waitsForRelief = false;
-    for (int n = held.size(); n > 0; n--) {
-      Runnable resume = held.poll();
-      if (resume != null) {
-        resume.run();
-      }
-    }
+    waitsForRelief = !held.isEmpty();
   }
 }

@@ -19,8 +19,8 @@ public final class LoopBackpressure {
   public void execute(Loop loop, long bytes, Runnable task) {
     int size = (int) Math.min(KIB_MAX, bytes / 1024 + 1);
     room.acquireUninterruptibly(size);
-    loop.eventLoop()
-        .execute(
+    loop.inbox()
+        .add(
             () -> {
               try {
                 task.run();
@@ -28,6 +28,7 @@ public final class LoopBackpressure {
                 release(loop, size);
               }
             });
+    loop.inbox().wake();
   }
 
   /// Messages still count while they wait for another loop that cannot keep up.

@@ -2,39 +2,52 @@ package io.relais.broker.loop;
 
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.HeldMemory;
+import io.relais.broker.loop.SharedBudget.Share;
+import java.util.List;
+import java.util.concurrent.Executor;
 
-/// How much memory the clients of a loop may hold together. The loops get equal parts of the
-/// broker's memory.
+/// The access of one loop to the [NodeBudgets].
 ///
 /// Owner: the loop.
 public final class LoopBudgets {
-  private static final long STRANGERS_BYTES_MIN = 1 << 20; // where many loops share a small heap
-  private static final long UNFINISHED_BYTES_MIN = 4 << 20;
-  private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
-
+  private final NodeBudgets node;
   private final HeldMemory strangers;
   private final HeldMemory unfinished;
-  private final ByteBudget longNames;
-  private final ByteBudget newerRetained;
-  private final QueueReadScheduler readingTurns = new QueueReadScheduler();
-  private final long backlogBytesMax;
-  private long windowBytesLeft;
-  private long spareBytesLeft;
-  private long backlogBytes; // of all messages that wait in backlogs
+  private final MessageMemory messages;
+  private final DirectMemory directMemory;
+  private final Share windows;
+  private final Share spareWindowEntries;
+  private final Share outputArrays;
+  private final Share spareArrays;
+  private final List<Share> shares;
 
-  /// @param memoryBytes of the whole broker
-  public LoopBudgets(long memoryBytes, int loops) {
-    this.strangers = held(memoryBytes / 8 / loops, STRANGERS_BYTES_MIN);
-    this.unfinished = held(memoryBytes / 8 / loops, UNFINISHED_BYTES_MIN);
-    this.longNames = new ByteBudget(Math.max(memoryBytes / 16 / loops, LONG_NAMES_BYTES_MIN));
-    this.newerRetained = new ByteBudget(Math.max(memoryBytes / 32 / loops, 1));
-    this.backlogBytesMax = memoryBytes / 4 / loops;
-    this.windowBytesLeft = memoryBytes / 16 / loops;
-    this.spareBytesLeft = memoryBytes / 128 / loops;
+  /// @param loop runs tasks on the owner
+  public LoopBudgets(NodeBudgets node, Executor loop) {
+    this.node = node;
+    strangers = new HeldMemory(node.strangers, System::nanoTime);
+    unfinished = new HeldMemory(node.unfinished, System::nanoTime);
+    windows = node.windows.newShare();
+    spareWindowEntries = node.spareWindowEntries.newShare();
+    outputArrays = node.outputArrays.newShare();
+    spareArrays = node.spareArrays.newShare();
+    Share waiting = node.messages.newShare();
+    Share unsent = node.unsent.newShare();
+    messages = new MessageMemory(waiting, node.payloads, node.eviction, loop);
+    directMemory = new DirectMemory(unsent, messages, loop);
+    shares = List.of(windows, spareWindowEntries, outputArrays, spareArrays, waiting, unsent);
   }
 
-  private static HeldMemory held(long share, long atLeast) {
-    return new HeldMemory(Math.max(share, atLeast), System::nanoTime);
+  /// Called every [Loop#TICK_MILLIS].
+  void onTick(long nowMillis) {
+    strangers.makeRoomForOtherLoops();
+    unfinished.makeRoomForOtherLoops();
+    directMemory.onTick(nowMillis);
+    messages.onTick(nowMillis);
+    shares.forEach(Share::returnUnused);
+  }
+
+  public NodeBudgets ofNode() {
+    return node;
   }
 
   /// Memory of clients that are not logged in yet.
@@ -49,49 +62,49 @@ public final class LoopBudgets {
 
   /// Memory for long filters and topic aliases, see `LongNames`.
   public ByteBudget longNames() {
-    return longNames;
+    return node.longNames;
   }
 
   /// Memory for the messages that `RetainedOrder` keeps.
   public ByteBudget newerRetained() {
-    return newerRetained;
+    return node.newerRetained;
   }
 
-  /// Limits the pages that are read from queues at a time.
-  public QueueReadScheduler readingTurns() {
-    return readingTurns;
+  public MessageMemory messages() {
+    return messages;
   }
 
-  public boolean hasBacklogRoomFor(long bytes) {
-    return backlogBytes + bytes <= backlogBytesMax;
+  DirectMemory directMemory() {
+    return directMemory;
   }
 
-  /// @param bytes negative if messages leave a backlog
-  public void chargeBacklog(long bytes) {
-    backlogBytes += bytes;
+  /// The arrays in which outboxes collect the packets of a turn.
+  Share outputArrays() {
+    return outputArrays;
+  }
+
+  /// Arrays that are kept for reuse.
+  public Share spareArrays() {
+    return spareArrays;
   }
 
   /// Whether memory is left for in-flight windows. If not, each client's in-flight messages are
   /// limited to the number that the client has been observed to acknowledge.
   public boolean hasWindowRoom() {
-    return windowBytesLeft > 0;
+    return !windows.isFull();
   }
 
   /// @param bytes negative if a message leaves a `Window`
   public void chargeWindow(int bytes) {
-    windowBytesLeft -= bytes;
+    windows.charge(bytes);
   }
 
   /// Whether a `Window` may keep an object for its next message.
   public boolean takeSpare(int bytes) {
-    if (spareBytesLeft < bytes) {
-      return false;
-    }
-    spareBytesLeft -= bytes;
-    return true;
+    return spareWindowEntries.tryCharge(bytes);
   }
 
   public void returnSpare(int bytes) {
-    spareBytesLeft += bytes;
+    spareWindowEntries.charge(-bytes);
   }
 }

@@ -1,6 +1,7 @@
 package io.relais.broker.loop;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -15,6 +16,8 @@ import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.ProtocolVersion;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +26,13 @@ import org.slf4j.LoggerFactory;
 /// TCP connections write directly to the socket. Everything else goes through the Netty channel:
 /// TLS, WebSocket, and what the socket does not accept at once.
 ///
-/// Owner: the connection's loop. Limits: the array is sent early if it reaches [#ARRAY_MAX] bytes.
-/// Sessions limit how much is waiting in the channel, see [#isBlocked()].
-public final class Outbox implements Loop.Buffered {
+/// A large payload is not copied here. It is written in slices from an array that all subscribers
+/// share, as the socket accepts them. Later packets wait until the last slice has left.
+///
+/// Owner: the connection's loop. Limits: the array is sent early if it reaches [#ARRAY_MAX] bytes,
+/// or if the node has no memory for a larger one. Sessions limit how much is waiting in the
+/// channel, see [#isBlocked()].
+public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
   public static final int ARRAY_MAX = 256 * 1024;
 
@@ -35,9 +42,18 @@ public final class Outbox implements Loop.Buffered {
   private static final int ANSWER_BYTES_MAX = 16 * 1024;
   private static final byte[] NONE = {};
 
+  /// The size of a slice, and of the smallest payload that is always written in slices.
+  public static final int SLICE_BYTES = 64 * 1024;
+
+  /// The size of a slice and of the array while direct memory is scarce.
+  private static final int SCARCE_BYTES = 8 * 1024;
+
+  /// After this many bytes of slices, the loop serves its other clients.
+  private static final int SLICES_BYTES_MAX = 256 * 1024;
+
   private final Loop loop;
   private final BufferPool buffers;
-  private final DirectMemory directMemory;
+  private final LoopBudgets budgets;
   private final Channel channel;
   private final @Nullable TlsWriter tls;
   private byte[] array = NONE;
@@ -48,17 +64,22 @@ public final class Outbox implements Loop.Buffered {
   private boolean closed;
   private boolean holding;
   private long passedOnBytes; // to the channel
-  private long takenBytes; // bytes accepted by the client at the last progress() call
-  private boolean heldBack; // isBlocked() returned true because of the bytes in the array
+  private boolean heldBack; // isBlocked() returned true although the channel was writable
+  private boolean sendsAtOnce; // the array exceeds the budget
+  private @Nullable SlicedOutput sliced; // goes ahead of the array; null: there is none
+  private int lastBytes; // that finish() must send after the slices; 0: it has not been called
+  private long chargedBytes; // of the channel's unsent output
+  private boolean isWaiting; // for the channel to drain, or for the loop's next turn
+  private long waitingSinceMillis;
   private boolean unflushed; // something was written to the channel
   private @Nullable Socket socket; // of a channel without TLS or WebSocket
   private boolean knowsSocket;
   private @Nullable Probe probe; // of a connection that is watched
 
-  public Outbox(Loop loop, BufferPool buffers, DirectMemory directMemory, Channel channel) {
+  public Outbox(Loop loop, BufferPool buffers, Channel channel) {
     this.loop = loop;
     this.buffers = buffers;
-    this.directMemory = directMemory;
+    this.budgets = loop.budgets();
     this.channel = channel;
     this.tls = TlsWriter.takeOver(channel, this::allocate);
   }
@@ -98,18 +119,34 @@ public final class Outbox implements Loop.Buffered {
   }
 
   private void enlarge(int n) {
-    if (end > 0 && end + n > ARRAY_MAX) {
+    SharedBudget.Share budget = budgets.outputArrays();
+    boolean isScarce = budgets.directMemory().isScarce();
+    if (end > 0 && (end + n > (isScarce ? SCARCE_BYTES : ARRAY_MAX) || budget.isFull())) {
       leave(); // so that what the socket takes does not count as blocked
     }
     if (array.length == 0) {
-      array = buffers.borrow(Math.max(n, usual));
-      return;
-    }
-    if (end + n > array.length) {
+      sendsAtOnce = budget.isFull();
+      replaceArray(buffers.borrow(isScarce || budget.isHalfFull() ? n : Math.max(n, usual)));
+    } else if (end + n > array.length) {
       byte[] larger = buffers.borrow(Math.max(array.length * 2, end + n));
       System.arraycopy(array, 0, larger, 0, end);
+      replaceArray(larger);
+    }
+  }
+
+  private void replaceArray(byte[] next) {
+    budgets.outputArrays().charge(next.length - array.length);
+    if (array.length > 0) {
       buffers.giveBack(array);
-      array = larger;
+    }
+    array = next;
+  }
+
+  /// Called when the [#room] for a whole PUBLISH has been filled. One message can have more
+  /// subscribers than there is memory for arrays.
+  public void onPublishCopied() {
+    if (sendsAtOnce) {
+      leave();
     }
   }
 
@@ -133,8 +170,7 @@ public final class Outbox implements Loop.Buffered {
   /// Allocates direct memory.
   ///
   /// @return null if there is not enough. Then the connection ends
-  public @Nullable ByteBuf allocate(int bytes) {
-    directMemory.beforeAllocating();
+  private @Nullable ByteBuf allocate(int bytes) {
     try {
       return channel.alloc().directBuffer(bytes);
     } catch (OutOfMemoryError e) { // direct memory only: heap exhaustion exits the process
@@ -144,8 +180,8 @@ public final class Outbox implements Loop.Buffered {
     }
   }
 
-  /// The number of bytes that the client has not accepted yet.
-  long unsentBytes() {
+  /// The number of bytes in the channel that the client has not accepted yet.
+  private long unsentBytes() {
     ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
     return pending == null ? 0 : pending.totalPendingWriteBytes();
   }
@@ -155,16 +191,18 @@ public final class Outbox implements Loop.Buffered {
     return passedOnBytes - unsentBytes();
   }
 
-  /// The number of bytes that the client has accepted through the channel since the last call.
-  long progress() {
-    long taken = takenBytes();
-    long since = taken - takenBytes;
-    takenBytes = taken;
-    return since;
+  @Override
+  public long idleMillis(long nowMillis) {
+    return Math.min(nowMillis - waitingSinceMillis, Sockets.stalledMillis(channel));
   }
 
-  /// Ends the connection, because others need the memory of its unsent data.
-  void crowdOut() {
+  @Override
+  public boolean holdsPayload() {
+    return sliced != null;
+  }
+
+  @Override
+  public void crowdOut() {
     loop.counters().increment(Counter.CROWDED_OUT_READERS);
     channel.pipeline().fireUserEventTriggered(CROWDED_OUT);
     cut();
@@ -184,31 +222,141 @@ public final class Outbox implements Loop.Buffered {
     cut();
   }
 
-  /// Sends a buffer after the collected packets, and takes ownership of it.
-  public void append(ByteBuf buffer) {
-    assert loop.inEventLoop();
-    if (closed) {
-      buffer.release();
-      return;
-    }
-    if (end > 0) {
-      show();
-      passOn();
-    }
-    passedOnBytes += buffer.readableBytes();
-    channel.write(buffer, channel.voidPromise());
-    unflushed = true;
+  // ---- large payloads
+
+  /// Whether a payload must be sent with [#sendStraight] and [#sendInSlices], not copied here.
+  public boolean slices(int payloadBytes) {
+    return payloadBytes >= LargePayloads.BYTES_MIN
+        && (payloadBytes >= SLICE_BYTES || budgets.directMemory().isScarce());
   }
 
   /// Sends the collected packets, and then as many of these bytes as the socket accepts at once.
   ///
-  /// @return the number of accepted bytes. The caller must [#append] the rest
+  /// @return the number of accepted bytes. The caller must pass the rest to [#sendInSlices]
   public int sendStraight(byte[] from, int start, int length) {
-    if (closed || socket() == null) {
+    if (closed || sliced != null || socket() == null) {
       return 0;
     }
     leave();
     return straight(from, start, length);
+  }
+
+  /// Sends a payload after the collected packets, which end with its header.
+  ///
+  /// @param payload must never change
+  /// @param sent the result of [#sendStraight]
+  public void sendInSlices(byte[] payload, int sent) {
+    assert loop.inEventLoop();
+    show();
+    if (sliced != null) {
+      sliced.add(Arrays.copyOf(array, end), payload);
+      release();
+      return;
+    }
+    if (end > 0 && !closed) {
+      passOn(array, 0, end);
+      release();
+    }
+    if (!closed) {
+      flushChannel();
+      sliced = new SlicedOutput(budgets.messages(), payload, sent);
+      leave();
+    }
+  }
+
+  private void writeSlices(SlicedOutput output) {
+    int bytesLeft = SLICES_BYTES_MAX;
+    while (!isWaiting && !closed && !output.isEmpty() && bytesLeft > 0) {
+      int written = writeSlice(output);
+      if (!closed) { // closing has discarded the output
+        output.advance(written);
+        bytesLeft -= written;
+        flushChannel();
+      }
+    }
+    if (output.isEmpty()) {
+      sliced = null;
+    } else if (!isWaiting) {
+      isWaiting = true;
+      continueInNextTurn();
+    }
+  }
+
+  /// @return the number of bytes that the socket or the channel has got
+  private int writeSlice(SlicedOutput output) {
+    if (!output.isAtPayload()) {
+      passOn(output.array(), 0, output.remaining());
+      return output.remaining();
+    }
+    int offered = Math.min(output.remaining(), SLICES_BYTES_MAX);
+    int taken = straight(output.array(), output.position(), offered);
+    passedOnBytes += taken;
+    if (taken == offered) {
+      return taken;
+    }
+    // A plain socket is full now. Its slice only makes the channel report when there is room again.
+    boolean isSmall = socket() != null || budgets.directMemory().isScarce();
+    int bytes = Math.min(offered - taken, isSmall ? SCARCE_BYTES : SLICE_BYTES);
+    ByteBuf slice = allocate(bytes);
+    if (slice != null) {
+      passedOnBytes += bytes;
+      slice.writeBytes(output.array(), output.position() + taken, bytes);
+      channel.write(slice, channel.voidPromise());
+      unflushed = true;
+    }
+    return taken + bytes;
+  }
+
+  // ---- output that the socket does not accept at once
+
+  private void flushChannel() {
+    if (unflushed) {
+      unflushed = false;
+      channel.flush();
+      watchUnsent();
+    }
+  }
+
+  /// Charges what the channel still has, and arranges to continue when that has left.
+  private void watchUnsent() {
+    charge(closed ? 0 : unsentBytes());
+    if (chargedBytes > 0 && !isWaiting) {
+      isWaiting = true;
+      waitingSinceMillis = loop.nowMillis();
+      channel
+          .writeAndFlush(Unpooled.EMPTY_BUFFER)
+          .addListener(
+              written -> {
+                if (written.isSuccess()) { // otherwise, the channel is closing
+                  continueInNextTurn();
+                }
+              });
+    }
+  }
+
+  private void charge(long bytes) {
+    if (bytes != chargedBytes) {
+      budgets.directMemory().onUnsent(this, chargedBytes, bytes);
+      chargedBytes = bytes;
+    }
+  }
+
+  private void continueInNextTurn() {
+    // Not with `execute`, because the loop must serve its sockets in between.
+    var unused = channel.eventLoop().schedule(this::onWaited, 0, TimeUnit.NANOSECONDS);
+  }
+
+  private void onWaited() {
+    isWaiting = false;
+    loop.updateTime();
+    try {
+      watchUnsent();
+      if (!closed && (sliced != null || heldBack)) {
+        leave();
+      }
+    } catch (RuntimeException e) { // a scheduled task would swallow the exception
+      cutBecauseOf(e);
+    }
   }
 
   /// @return the number of bytes that the socket accepted; all of them if it is broken
@@ -241,7 +389,9 @@ public final class Outbox implements Loop.Buffered {
     if (!channel.isWritable()) {
       return true;
     }
-    boolean blocks = end > ARRAY_MAX / 2 && channel.bytesBeforeUnwritable() <= end;
+    boolean blocks =
+        isWaiting && (sliced != null || budgets.directMemory().isScarce())
+            || end > ARRAY_MAX / 2 && channel.bytesBeforeUnwritable() <= end;
     heldBack |= blocks;
     return blocks;
   }
@@ -262,13 +412,17 @@ public final class Outbox implements Loop.Buffered {
 
   /// Whether the client's system has accepted all that was sent, as far as we can tell.
   public boolean isAllTaken() {
-    return unsentBytes() == 0 && !Sockets.hasUntaken(channel);
+    return !hasUnsent() && !Sockets.hasUntaken(channel);
   }
 
   /// The time since the client last accepted data; `Long.MAX_VALUE` if unknown or if no output is
   /// pending.
   public long stalledMillis() {
-    return unsentBytes() == 0 ? Long.MAX_VALUE : Sockets.stalledMillis(channel);
+    return hasUnsent() ? Sockets.stalledMillis(channel) : Long.MAX_VALUE;
+  }
+
+  private boolean hasUnsent() {
+    return sliced != null || unsentBytes() > 0;
   }
 
   /// Sends nothing at the end of a turn until [#resume]. A full array is still sent.
@@ -295,14 +449,21 @@ public final class Outbox implements Loop.Buffered {
   }
 
   private void leave() {
+    if (sliced != null) {
+      writeSlices(sliced);
+      if (sliced != null) {
+        return;
+      }
+      if (lastBytes > 0 && !closed) {
+        end = lastBytes; // nothing may follow them
+        finish();
+      }
+    }
     if (end > 0) {
       show();
       send();
     }
-    if (unflushed) {
-      unflushed = false;
-      channel.flush();
-    }
+    flushChannel();
     if (heldBack) {
       heldBack = false;
       // The channel's writability events cover only its own buffer, so fire the event here, after
@@ -314,10 +475,9 @@ public final class Outbox implements Loop.Buffered {
   private void send() {
     int sent = straight(array, 0, end);
     if (sent < end) {
-      passOn(sent);
-    } else {
-      release();
+      passOn(array, sent, end);
     }
+    release();
   }
 
   /// The socket, if we can write to it directly. This is decided at the first write, because
@@ -344,6 +504,10 @@ public final class Outbox implements Loop.Buffered {
   /// Sends everything and closes our side of the connection. The caller closes the rest.
   public void finish() {
     assert loop.inEventLoop();
+    if (end > 0 && sliced != null) {
+      lastBytes = end;
+      return;
+    }
     if (end > 0 && !closed) {
       show();
       ByteBuf last = allocate(end);
@@ -353,7 +517,7 @@ public final class Outbox implements Loop.Buffered {
       passedOnBytes += end;
       last.writeBytes(array, 0, end);
       channel
-          .writeAndFlush(writeAllButLastRecord(last))
+          .writeAndFlush(writeAllButLastRecord(last, array))
           .addListener(
               (ChannelFutureListener)
                   done -> {
@@ -377,40 +541,39 @@ public final class Outbox implements Loop.Buffered {
     assert loop.inEventLoop();
     closed = true;
     release();
+    charge(0);
+    if (sliced != null) {
+      sliced.discard();
+      sliced = null;
+    }
   }
 
-  private void passOn() {
-    passOn(0);
-  }
-
-  private void passOn(int from) {
-    ByteBuf buffer = allocate(end - from);
+  private void passOn(byte[] packets, int from, int to) {
+    ByteBuf buffer = allocate(to - from);
     if (buffer == null) {
       return;
     }
-    passedOnBytes += end - from;
-    buffer.writeBytes(array, from, end - from);
-    channel.write(writeAllButLastRecord(buffer), channel.voidPromise());
+    passedOnBytes += to - from;
+    buffer.writeBytes(packets, from, to - from);
+    channel.write(writeAllButLastRecord(buffer, packets), channel.voidPromise());
     unflushed = true;
-    release();
   }
 
-  /// With TLS, splits a copy of the whole array into records.
+  /// With TLS, splits a copy of a whole array into records.
   ///
   /// @return the same buffer, with what the caller must still write
-  private ByteBuf writeAllButLastRecord(ByteBuf packets) {
+  private ByteBuf writeAllButLastRecord(ByteBuf copy, byte[] packets) {
     if (tls != null) {
-      tls.writeAllButLast(packets, array, !unflushed);
+      tls.writeAllButLast(copy, packets, !unflushed);
     }
-    return packets;
+    return copy;
   }
 
   private void release() {
     usual = Math.min(end, ARRAY_MAX / 4);
     end = 0;
     if (array.length > 0) {
-      buffers.giveBack(array);
-      array = NONE;
+      replaceArray(NONE);
     }
   }
 }

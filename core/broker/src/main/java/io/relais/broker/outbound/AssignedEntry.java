@@ -36,8 +36,8 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     }
   }
 
-  /// Returns entries of one named queue in one step, so that they keep their order. Called on the
-  /// loop of their member, whose session continues.
+  /// Returns entries of one queue in one step, so that they keep their order. Called on the loop of
+  /// their member, whose session continues.
   static void returnTogether(List<AssignedEntry> entries) {
     AssignedEntry first = entries.getFirst();
     if (first.moved == NOT_MOVED) {

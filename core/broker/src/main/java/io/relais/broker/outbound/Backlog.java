@@ -3,7 +3,7 @@ package io.relais.broker.outbound;
 import io.relais.broker.BrokerSettings;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.LoopBudgets;
+import io.relais.broker.loop.MessageMemory;
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DropReason;
@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// the queue in the store. It also keeps the QoS 1 messages of shared groups that a transient
 /// member has not acknowledged, because no queue has them.
 ///
-/// Owner: the session's loop. Limits: the messages and bytes in [BrokerSettings], and the limit of
-/// the loop in [LoopBudgets]. If there is no room, the oldest messages are dropped.
-final class Backlog {
+/// Owner: the session's loop. Limits: the messages and bytes in [BrokerSettings], and the node's
+/// [MessageMemory]. If there is no room, the oldest messages are dropped.
+final class Backlog implements MessageMemory.Backlog {
   private static final long ENTRY_BYTES = 48;
 
   /// Most sessions are in no shared group, and need no map of their own.
@@ -47,21 +48,28 @@ final class Backlog {
     private long bytes() {
       return message.bytes() + ENTRY_BYTES;
     }
+
+    private Waiting with(Message equal) {
+      return equal == message
+          ? this
+          : new Waiting(equal, qos, retain, ids, member, given, sinceMillis);
+    }
   }
 
   private final BrokerSettings settings;
-  private final LoopBudgets budgets;
+  private final MessageMemory memory;
   private final Loop loop;
   private final String clientId;
-  private final ArrayDeque<Waiting> ofQos0 = new ArrayDeque<>(0);
-  private final ArrayDeque<Waiting> ofQos1And2 = new ArrayDeque<>(0);
+  private ArrayDeque<Waiting> ofQos0 = new ArrayDeque<>(0);
+  private ArrayDeque<Waiting> ofQos1And2 = new ArrayDeque<>(0);
   private Map<Long, Waiting> unacknowledged = NONE_KEPT; // by sequence
   private long bytes;
   private long endPosition;
+  private boolean isListed;
 
-  Backlog(SessionStatus session, BrokerSettings settings, LoopBudgets budgets) {
+  Backlog(SessionStatus session, BrokerSettings settings, MessageMemory memory) {
     this.settings = settings;
-    this.budgets = budgets;
+    this.memory = memory;
     this.loop = session.loop();
     this.clientId = session.clientId();
   }
@@ -93,24 +101,69 @@ final class Backlog {
   /// @return false if the message was dropped, because there is no room for it
   boolean add(Waiting waiting, int besidesLimit) {
     while (size() - besidesLimit >= settings.limits().queueMessages() || !hasBytesFor(waiting)) {
-      Waiting oldest = of(waiting.qos).poll();
-      oldest = oldest == null ? ofQos0.poll() : oldest;
-      if (oldest == null) {
+      if (!dropOldest(isEmpty(waiting.qos) ? 0 : waiting.qos)) {
         countDrop(waiting, DropReason.QUEUE_FULL);
         return false;
       }
-      charge(-oldest.bytes());
-      if (oldest.given != null) {
-        oldest.given.onNotSent();
-      }
-      countDrop(oldest, oldest.qos == 0 ? DropReason.SLOW_CONSUMER : DropReason.QUEUE_FULL);
     }
-    of(waiting.qos).add(waiting);
-    if (waiting.qos > 0) {
+    Waiting held = hold(waiting);
+    if (!memory.makeRoomFor(held.message)) {
+      release(held);
+      countDrop(waiting, DropReason.QUEUE_FULL);
+      return false;
+    }
+    of(held.qos).add(held);
+    if (held.qos > 0) {
       endPosition++;
     }
-    charge(waiting.bytes());
     return true;
+  }
+
+  /// @return false if no message with this QoS is waiting
+  private boolean dropOldest(int qos) {
+    if (isEmpty(qos)) {
+      return false;
+    }
+    Waiting oldest = remove(qos);
+    if (oldest.given != null) {
+      oldest.given.onNotSent();
+    }
+    countDrop(oldest, qos == 0 ? DropReason.SLOW_CONSUMER : DropReason.QUEUE_FULL);
+    return true;
+  }
+
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  /// Gives up first what matters least. Entries of shared queues return to the store.
+  @Override
+  public void cutTo(long bytesMax) {
+    for (Iterator<Waiting> kept = unacknowledged.values().iterator();
+        bytes > bytesMax && kept.hasNext(); ) {
+      release(kept.next());
+      kept.remove();
+    }
+    while (bytes > bytesMax) {
+      int qos = isEmpty(0) ? 1 : 0;
+      AssignedEntry given = of(qos).element().given;
+      if (given == null) {
+        dropOldest(qos);
+      } else {
+        remove(qos);
+        GroupMember.of(given.member()).returnLater(given);
+      }
+    }
+  }
+
+  /// An `ArrayDeque` never shrinks.
+  @Override
+  public void onUnlisted() {
+    isListed = false;
+    ofQos0 = new ArrayDeque<>(0);
+    ofQos1And2 = new ArrayDeque<>(0);
+    unacknowledged = NONE_KEPT;
   }
 
   private void countDrop(Waiting waiting, DropReason reason) {
@@ -120,19 +173,27 @@ final class Backlog {
   }
 
   private boolean hasBytesFor(Waiting waiting) {
-    long more = waiting.bytes();
-    return bytes + more <= settings.limits().queueBytes() && budgets.hasBacklogRoomFor(more);
+    return bytes + waiting.bytes() <= settings.limits().queueBytes();
   }
 
-  private void charge(long more) {
-    bytes += more;
-    budgets.chargeBacklog(more);
+  private Waiting hold(Waiting waiting) {
+    if (!isListed) {
+      isListed = true;
+      memory.list(this);
+    }
+    bytes += waiting.bytes();
+    return waiting.with(memory.hold(waiting.message, ENTRY_BYTES));
+  }
+
+  private void release(Waiting held) {
+    bytes -= held.bytes();
+    memory.release(held.message, ENTRY_BYTES);
   }
 
   /// Removes and returns the oldest message. There must be one.
   Waiting remove(int qos) {
     Waiting oldest = of(qos).remove();
-    charge(-oldest.bytes());
+    release(oldest);
     return oldest;
   }
 
@@ -143,19 +204,18 @@ final class Backlog {
   /// Keeps a message that was sent to a member of a shared group, for redelivery to another member.
   /// If the backlog is full, the message is not kept, and is lost if this member leaves.
   void keep(long sequence, Waiting sent) {
-    if (hasBytesFor(sent)) {
+    if (hasBytesFor(sent) && !memory.isFull()) {
       if (unacknowledged == NONE_KEPT) {
         unacknowledged = new LinkedHashMap<>();
       }
-      unacknowledged.put(sequence, sent);
-      charge(sent.bytes());
+      unacknowledged.put(sequence, hold(sent));
     }
   }
 
   void onAcknowledged(long sequence) {
     Waiting sent = unacknowledged.isEmpty() ? null : unacknowledged.remove(sequence);
     if (sent != null) {
-      charge(-sent.bytes());
+      release(sent);
     }
   }
 
@@ -166,6 +226,7 @@ final class Backlog {
     Map<SubscriptionFilter, List<Message>> unsent = new LinkedHashMap<>(0);
     for (Collection<Waiting> queue : List.of(ofQos0, unacknowledged.values(), ofQos1And2)) {
       for (Waiting waiting : queue) {
+        release(waiting);
         if (waiting.given != null) {
           waiting.given.ticket().giveBack();
         } else if (waiting.member != null) {
@@ -177,7 +238,6 @@ final class Backlog {
       }
       queue.clear();
     }
-    charge(-bytes);
     return unsent;
   }
 }

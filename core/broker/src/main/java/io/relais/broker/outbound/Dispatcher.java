@@ -4,6 +4,9 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
+import io.relais.broker.loop.MessageMemory;
+import io.relais.broker.loop.MessageMemory.Source;
+import io.relais.broker.loop.Outbox;
 import io.relais.broker.routing.RemoteMembers;
 import io.relais.broker.routing.SharedGroup;
 import io.relais.broker.routing.Subscription;
@@ -368,6 +371,8 @@ final class Dispatcher {
       if (entry.message().isExpired(loop.nowMillis())) { // [MQTT-3.3.2-5]
         loop.dropped(DropReason.EXPIRED, filter.text(), entry.message(), entry.qos());
         isDone(entry.sequence());
+      } else if (mustWaitForMemory(entry.message())) {
+        break;
       } else {
         Message message = entry.message();
         Subscription[] all = group.members();
@@ -392,6 +397,16 @@ final class Dispatcher {
     }
     read();
     scheduleRecheck();
+  }
+
+  /// Large messages stay in the store while members could not begin to send them.
+  private boolean mustWaitForMemory(Message message) {
+    MessageMemory memory = loop.budgets().messages();
+    if (message.payload().length < Outbox.SLICE_BYTES || memory.hasRoomToSend(Source.STORE)) {
+      return false;
+    }
+    memory.onRoomWanted(loop.nowMillis());
+    return true;
   }
 
   /// The members that can receive a message. Returns the same array if all members can.

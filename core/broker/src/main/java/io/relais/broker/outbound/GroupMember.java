@@ -23,10 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// does not acknowledge, and reports its load to the [Dispatcher] of each group.
 ///
 /// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()], [#accepts]
-/// and [#onQueueDeleted]. Limits: [#WAITING_MAX].
+/// and [#onQueueDeleted]. Limits: [#WAITING_MAX] and [#WAITING_BYTES_MAX]. While the node is short
+/// of memory, messages wait in the shared queue instead.
 public final class GroupMember {
   /// This many messages from shared queues may wait for one member, in addition to those in flight.
   private static final int WAITING_MAX = 256;
+
+  private static final long WAITING_BYTES_MAX = 1 << 20;
 
   private final Outbound outbound;
   private final ConnectionControl connection;
@@ -143,7 +146,7 @@ public final class GroupMember {
     return outbound.holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
   }
 
-  /// Returns an entry that was not sent to its named queue.
+  /// Returns an entry that was not sent to its queue.
   void returnLater(AssignedEntry entry) {
     if (returning == null) {
       returning = new LinkedHashMap<>();
@@ -262,7 +265,11 @@ public final class GroupMember {
     isBusy = !outbound.isReadyFor(1);
     load = (int) Math.min(Integer.MAX_VALUE, inFlight + outbound.laggingMessages());
     int waiting = budgets.hasWindowRoom() ? load - inFlight : load;
-    credit = Math.min(outbound.flow().windowMax() - load, WAITING_MAX - waiting);
+    long waitingBytesMax = budgets.messages().hasPlenty() ? WAITING_BYTES_MAX : 0;
+    credit =
+        isBusy && outbound.waitingBytes() >= waitingBytesMax
+            ? 0
+            : Math.min(outbound.flow().windowMax() - load, WAITING_MAX - waiting);
     for (int i = 0; i < groups.size(); i++) {
       dispatchers.onLoad(groups.get(i));
     }

@@ -6,6 +6,7 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
+import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.outbound.Backlog.Waiting;
 import io.relais.broker.outbound.Window.Sent;
@@ -68,6 +69,8 @@ public final class Outbound implements Subscriber {
   private final GroupMember groupMember;
   private @Nullable Runnable wakeReplays; // null: the session has none
 
+  private boolean waitsForMemory; // to send a large payload
+
   // Subscriptions that match the current message, see [#merge].
   private long stamp;
   private final Overlap merged = new Overlap();
@@ -108,10 +111,8 @@ public final class Outbound implements Subscriber {
     this.window = new Window(budgets);
     this.flow = new FlowControl(this, out, budgets, window, windowMax, isPaced);
     this.timer = new SendTimer(loop, this, slow);
-    this.backlog = new Backlog(session, settings, budgets);
-    this.queue =
-        new QueueSender(
-            session, this, out, window, timer, budgets.readingTurns(), settings.limits());
+    this.backlog = new Backlog(session, settings, budgets.messages());
+    this.queue = new QueueSender(session, this, out, window, timer, settings.limits());
     this.retained = new RetainedSender(session, this, remote, budgets.newerRetained());
     this.acks = new SubscriberAcks(this, out, window, queue);
     this.groupMember = new GroupMember(this, connection, distributor, dispatchers, budgets, queue);
@@ -311,9 +312,41 @@ public final class Outbound implements Subscriber {
 
   /// Whether a message of this QoS would be sent at once.
   boolean isReadyFor(int qos) {
-    return !out.isBlocked()
+    return !isBlocked()
         && backlog.isEmpty(qos)
         && (qos == 0 || queue.waiting() == 0 && flow.hasRoom());
+  }
+
+  /// Whether no message can be sent at the moment, whatever its QoS.
+  boolean isBlocked() {
+    return waitsForMemory || out.isBlocked();
+  }
+
+  /// Whether the node has memory for sending this message. If not, the session [#isBlocked] until
+  /// it is its turn.
+  boolean hasMemoryFor(Message message, Source source) {
+    byte[] payload = message.payload();
+    if (!out.slices(payload.length) || budgets.messages().hasRoomToSend(payload, source)) {
+      return true;
+    }
+    if (!waitsForMemory) {
+      waitsForMemory = true;
+      budgets.messages().awaitRoomToSend(payload.length, source, this::onMemoryTurn);
+    }
+    return false;
+  }
+
+  /// Copies the payload only if memory is short.
+  private boolean hasMemoryFor(Delivery delivery) {
+    return !out.slices(delivery.payloadBytes())
+        || budgets.messages().hasRoomToSend(Source.MEMORY)
+        || hasMemoryFor(delivery.message(), Source.MEMORY);
+  }
+
+  private boolean onMemoryTurn() {
+    waitsForMemory = false;
+    drain();
+    return session.isOpen();
   }
 
   /// Sends a message of a stream that does not go through the session's queue.
@@ -348,7 +381,7 @@ public final class Outbound implements Subscriber {
     if (qos == 0 && delivery.retain() && firstWaiting() < endOfWaiting()) {
       retained.onOvertaking(delivery.message());
     }
-    if (backlog.isEmpty(0) && !out.isBlocked()) {
+    if (backlog.isEmpty(0) && !isBlocked() && hasMemoryFor(delivery)) {
       if (qos == 0) {
         return writer.send(delivery, 0, retain, false, 0, ids);
       }
@@ -379,7 +412,7 @@ public final class Outbound implements Subscriber {
     }
     queue.drain();
     retained.onDrained();
-    if (!out.isBlocked() && backlog.isEmpty(1) && queue.waiting() == 0) {
+    if (!isBlocked() && backlog.isEmpty(1) && queue.waiting() == 0) {
       retained.resumeSending();
     }
     if (wakeReplays != null) {
@@ -390,7 +423,7 @@ public final class Outbound implements Subscriber {
 
   private void drainBacklog() {
     Delivery delivery = distributor.delivery();
-    while (!backlog.isEmpty(0) && !out.isBlocked()) {
+    while (canSendOldest(0)) {
       Waiting next = backlog.remove(0);
       Message message = next.message();
       if (!dropIfExpired(message) && !dropIfHeldBack(message, 0)) {
@@ -400,7 +433,7 @@ public final class Outbound implements Subscriber {
         timer.reportIfSlow(next.sinceMillis(), message.topic());
       }
     }
-    while (!backlog.isEmpty(1) && flow.hasRoom() && !out.isBlocked()) {
+    while (canSendOldest(1)) {
       long position = backlog.firstPosition();
       Waiting next = backlog.remove(1);
       Message message = next.message();
@@ -427,6 +460,14 @@ public final class Outbound implements Subscriber {
         next.given().onNotSent();
       }
     }
+  }
+
+  private boolean canSendOldest(int qos) {
+    Waiting oldest = backlog.oldest(qos);
+    return oldest != null
+        && (qos == 0 || flow.hasRoom())
+        && !isBlocked()
+        && hasMemoryFor(oldest.message(), Source.MEMORY);
   }
 
   /// [MQTT-3.3.2-5]
@@ -525,6 +566,10 @@ public final class Outbound implements Subscriber {
   /// The number of messages that wait in memory. Does not include the queue in the store.
   public int waitingMessages() {
     return backlog.size();
+  }
+
+  long waitingBytes() {
+    return backlog.bytes();
   }
 
   /// The number of messages that wait in memory and in the store.

@@ -4,8 +4,8 @@ import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.broker.loop.Outbox;
-import io.relais.broker.loop.QueueReadScheduler;
 import io.relais.broker.outbound.Window.Sent;
 import io.relais.broker.outbound.Window.State;
 import io.relais.broker.routing.DeliveryOutcome;
@@ -21,7 +21,7 @@ import java.util.List;
 
 /// Sends the entries of a persistent session's queue to its client, and tells the store when they
 /// are finished. The store passes on each new entry. If the client is not ready for it, the entry
-/// is read later, as part of a page. Sessions take turns to read ([QueueReadScheduler]).
+/// is read later, as part of a page.
 ///
 /// Usually a client accepts a whole page at once. If it does not, the rest of the page is forgotten
 /// and read again later. So no entries wait in memory.
@@ -36,7 +36,6 @@ final class QueueSender implements Loop.Buffered {
   private final Loop loop;
   private final Outbound outbound;
   private final Outbox out;
-  private final QueueReadScheduler readingTurns;
   private final Window window;
   private final SendTimer timer;
   private final long aheadBytesMax;
@@ -45,7 +44,7 @@ final class QueueSender implements Loop.Buffered {
   private long sentBelow; // an earlier connection sent the entries below this sequence
   private long wokenEpoch; // wakes that came before the claim's outcome
   private long wokenSequence;
-  private boolean busy; // waiting for a read turn, a page, a packet ID from the store or a policy
+  private boolean busy; // waiting for a page, a packet ID from the store or a policy
   private int awaitedId; // the next entry waits until this packet ID is free; 0: none
   private long inheritedBelow; // entries below this sequence were queued before this connection
   private long aheadBytes; // of the entries in flight
@@ -59,13 +58,11 @@ final class QueueSender implements Loop.Buffered {
       Outbox out,
       Window window,
       SendTimer timer,
-      QueueReadScheduler readingTurns,
       BrokerSettings.Limits limits) {
     this.session = session;
     this.loop = session.loop();
     this.outbound = outbound;
     this.out = out;
-    this.readingTurns = readingTurns;
     this.window = window;
     this.timer = timer;
     this.aheadBytesMax =
@@ -140,9 +137,15 @@ final class QueueSender implements Loop.Buffered {
 
   /// Reads the next page if an entry can be sent.
   void drain() {
-    if (!busy && canSend()) {
+    if (busy || !canSend()) {
+      return;
+    }
+    int most = Math.min(PAGE_ENTRIES, outbound.flow().roomInWindow());
+    if (most > 0) {
       busy = true;
-      readingTurns.await(this::read);
+      long known = knownEnd;
+      loop.lane()
+          .readQueue(session.clientId(), next, most, PAGE_BYTES, page -> onPage(page, known));
     }
   }
 
@@ -151,30 +154,13 @@ final class QueueSender implements Loop.Buffered {
     return next < knownEnd
         && (awaitedId == 0 || window.get(awaitedId) == null)
         && outbound.flow().hasRoom()
-        && !out.isBlocked()
+        && !outbound.isBlocked()
         && !outbound.hasWaitingQos0();
   }
 
-  /// Requests a page.
-  ///
-  /// @return the number of entries requested; 0: the session cannot use a page any more
-  private int read() {
-    int most = Math.min(PAGE_ENTRIES, outbound.flow().roomInWindow());
-    if (!session.isOpen() || most <= 0) {
-      busy = false;
-      return 0;
-    }
-    long known = knownEnd;
-    loop.lane()
-        .readQueue(session.clientId(), next, most, PAGE_BYTES, page -> onPage(page, most, known));
-    return most;
-  }
-
-  /// @param requested the number of entries that were requested
   /// @param known the end of the queue when the page was requested
-  private void onPage(List<QueueEntry> page, int requested, long known) {
+  private void onPage(List<QueueEntry> page, long known) {
     busy = false;
-    readingTurns.end(requested);
     if (!session.isOpen()) {
       return;
     }
@@ -219,6 +205,9 @@ final class QueueSender implements Loop.Buffered {
       if (verdict == Verdict.LATER) {
         outbound.rights().ask(message.topic(), entry.qos(), this::resumeSending);
       }
+      return false;
+    }
+    if (verdict != Verdict.DENY && !outbound.hasMemoryFor(message, Source.STORE)) {
       return false;
     }
     next = sequence + 1;

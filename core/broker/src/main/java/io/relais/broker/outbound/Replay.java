@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.Property;
 import io.relais.protocol.SubscriptionFilter;
@@ -191,7 +192,8 @@ public final class Replay {
     int seen = 0;
     while (seen < Math.min(entries.size(), STEP_ENTRIES)
         && bytes < Replays.PAGE_BYTES
-        && outbound.isReadyForReplay(subscriber.qos)) {
+        && outbound.isReadyForReplay(subscriber.qos)
+        && outbound.hasMemoryFor(entries.get(seen).message(), Source.STORE)) {
       StreamBlock.Entry entry = entries.get(seen++);
       if (isWanted(entry.message())) {
         Message message = labelled(entry);

@@ -80,6 +80,10 @@ public final class Replays {
 
   public void onTick() {
     if (isUsed) {
+      if (pageBytes > BYTES_MAX && ready.isEmpty()) { // one page with a huge message
+        pages.clear();
+        pageBytes = 0;
+      }
       all.forEach(Replay::onTick);
     }
   }

@@ -4,34 +4,64 @@ import io.relais.broker.access.ByteBudget;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
+import io.relais.storage.RetainedQuery;
 import io.relais.storage.State.RetainedPage;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a client the retained messages for its new subscriptions. It handles one subscription
-/// after the other, and reads the messages in pages. With [RetainedOrder], it also keeps an older
-/// retained value from replacing a newer one at the client.
+/// Sends a client the retained messages for its new subscriptions, one subscription after the
+/// other. It reads them in pages, and a page can cover many subscriptions. With [RetainedOrder], it
+/// also keeps an older retained value from replacing a newer one at the client.
+///
+/// While the node has plenty of memory, a page waits in the [Backlog] for a slow client. Otherwise,
+/// the rest of the page is forgotten and read again when the client is ready.
 ///
 /// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
 /// for each waiting subscription.
 public final class RetainedSender {
+  private static final int FILTERS_MAX = 1_000; // of a page
+
+  /// The messages that a scan sends. The store queues those with QoS 1 and 2 for a persistent
+  /// session. If the client could not take the others at the same time, they get their own scan.
+  private enum Part {
+    ALL,
+    QUEUED,
+    QOS_0
+  }
+
   /// A subscription whose retained messages have not all been sent.
   ///
   /// @param after the topic of the last message; null: none was sent
   private record Scan(
       StoredSubscription subscription,
       @Nullable String after,
-      Predicate<SubscriptionFilter> isSubscribed) {}
+      Part part,
+      Predicate<SubscriptionFilter> isSubscribed) {
+
+    Scan from(@Nullable String lastTopic, Part rest) {
+      return new Scan(subscription, lastTopic, rest, isSubscribed);
+    }
+
+    boolean isWanted() {
+      return isSubscribed.test(subscription.filter());
+    }
+
+    RetainedQuery query() {
+      return new RetainedQuery(subscription.filter().filter(), after);
+    }
+  }
 
   private final SessionStatus session;
   private final Loop loop;
@@ -40,6 +70,8 @@ public final class RetainedSender {
   private final ByteBudget newerBudget;
   private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
   private boolean reading;
+  private int pageMessages = Command.RETAINED_PAGE; // fewer for a client that takes only a few
+  private int awaitedQos = -1; // of the message that the client was not ready for; -1: none
   private @Nullable Runnable suback; // waits for the first page
 
   // Topics with a newer retained message that arrived while a page was being read. There are few of
@@ -85,7 +117,8 @@ public final class RetainedSender {
       Predicate<SubscriptionFilter> isSubscribed,
       Runnable answer) {
     boolean busy = reading || !scans.isEmpty();
-    subscriptions.forEach(subscription -> scans.add(new Scan(subscription, null, isSubscribed)));
+    subscriptions.forEach(
+        subscription -> scans.add(new Scan(subscription, null, Part.ALL, isSubscribed)));
     if (busy) {
       answer.run();
     } else {
@@ -108,7 +141,7 @@ public final class RetainedSender {
     for (StoredSubscription subscription : claimed.subscriptions()) {
       String after = claimed.owed().get(subscription.filter());
       if (after != null && subscription.filter().getsRetained()) {
-        scans.add(new Scan(subscription, after.isEmpty() ? null : after, isSubscribed));
+        scans.add(new Scan(subscription, after.isEmpty() ? null : after, Part.ALL, isSubscribed));
       }
     }
     resumeSending();
@@ -116,7 +149,7 @@ public final class RetainedSender {
 
   /// Continues after the client has read its messages.
   void resumeSending() {
-    if (!reading && !scans.isEmpty()) {
+    if (!reading && !scans.isEmpty() && (awaitedQos < 0 || outbound.isReadyFor(awaitedQos))) {
       readPage();
     }
   }
@@ -127,57 +160,131 @@ public final class RetainedSender {
 
   private void readPage() {
     reading = true;
+    awaitedQos = -1;
     overtaken = Set.of(); // the store already has the newer messages of these topics
-    Scan scan = scans.remove();
-    StoredSubscription subscription = scan.subscription;
-    if (session.isPersistent() && subscription.qos() > 0) {
+    boolean isQueued = isQueued(scans.element());
+    List<Scan> batch = new ArrayList<>();
+    while (batch.size() < Math.min(FILTERS_MAX, pageMessages)
+        && !scans.isEmpty()
+        && isQueued(scans.element()) == isQueued) {
+      batch.add(scans.remove());
+    }
+    if (isQueued && batch.size() == 1) {
+      queue(batch);
+      return;
+    }
+    if (!isQueued && remote.mayBeBehind() && batch.stream().anyMatch(scan -> scan.after == null)) {
+      loop.lane().catchUp();
+    }
+    loop.lane()
+        .readRetained(
+            batch.stream().map(Scan::query).toList(),
+            pageMessages,
+            pages -> {
+              if (!session.isOpen()) {
+                answerNow();
+              } else if (isQueued) { // the read only shows how many commands one page has room for
+                putBack(batch.subList(pages.size(), batch.size()));
+                queue(batch.subList(0, pages.size()));
+              } else {
+                answerNow();
+                onPages(batch, pages);
+              }
+            });
+  }
+
+  /// Whether the messages of a scan go through the session's queue.
+  private boolean isQueued(Scan scan) {
+    return session.isPersistent() && scan.subscription.qos() > 0 && scan.part != Part.QOS_0;
+  }
+
+  private void putBack(List<Scan> unfinished) {
+    unfinished.reversed().stream().filter(Scan::isWanted).forEachOrdered(scans::addFirst);
+  }
+
+  /// @param pages for the first scans. Only the last page can be incomplete
+  private void onPages(List<Scan> batch, List<RetainedPage> pages) {
+    if (!session.isOpen()) { // the client may have sent DISCONNECT after SUBSCRIBE
+      return;
+    }
+    pageMessages = Math.min(Command.RETAINED_PAGE, 2 * pageMessages);
+    int done = 0;
+    Scan rest = null;
+    for (; done < pages.size() && rest == null; done++) {
+      Scan scan = batch.get(done);
+      RetainedPage page = pages.get(done);
+      rest = sendAll(scan, page.messages());
+      if (rest == null && page.next() != null) {
+        rest = scan.from(page.next(), scan.part);
+      }
+    }
+    putBack(batch.subList(done, batch.size()));
+    continueWith(rest == null ? List.of() : List.of(rest));
+  }
+
+  private void queue(List<Scan> batch) {
+    List<Scan> unfinished = new ArrayList<>(0);
+    for (Scan scan : batch) {
+      boolean isLast = scan == batch.getLast();
       loop.lane()
           .submit(
               new Command.QueueRetained(
-                  session.clientId(), session.epoch(), subscription, scan.after),
+                  session.clientId(), session.epoch(), scan.subscription, scan.after),
               outcome -> {
                 answerNow();
-                if (outcome instanceof Outcome.RetainedQueued queued) {
-                  onSnapshots(queued.firstSequence(), queued.endSequence());
-                  onPage(scan, queued.direct(), queued.next());
+                if (session.isOpen() && outcome instanceof Outcome.RetainedQueued queued) {
+                  onQueued(scan, queued, unfinished);
+                  if (isLast) {
+                    continueWith(unfinished);
+                  }
                 }
               });
-      if (!remote.isCluster()) {
-        answerNow(); // a loop turn submits its store commands before it writes to sockets
-      }
-    } else {
-      if (scan.after == null && remote.mayBeBehind()) {
-        loop.lane().catchUp();
-      }
-      loop.lane()
-          .readRetained(
-              subscription.filter().filter(),
-              scan.after,
-              Command.RETAINED_PAGE,
-              (RetainedPage page) -> {
-                answerNow();
-                onPage(scan, page.messages(), page.next());
-              });
+    }
+    if (!remote.isCluster()) {
+      answerNow(); // a loop turn submits its store commands before it writes to sockets
     }
   }
 
-  private void onPage(Scan scan, List<Message> messages, @Nullable String next) {
-    StoredSubscription subscription = scan.subscription;
+  private void onQueued(Scan scan, Outcome.RetainedQueued queued, List<Scan> unfinished) {
+    onSnapshots(queued.firstSequence(), queued.endSequence());
+    Scan unsent = null;
+    if (scan.part == Part.ALL) {
+      unsent = queued.omitsDirect() ? scan : sendAll(scan, queued.direct());
+    }
+    if (unsent != null) {
+      unfinished.add(scan.from(unsent.after, Part.QOS_0));
+    }
+    if (queued.next() != null) {
+      unfinished.add(scan.from(queued.next(), unsent == null ? scan.part : Part.QUEUED));
+    }
+  }
+
+  private void continueWith(List<Scan> unfinished) {
     reading = false;
-    if (!session.isOpen()) {
-      return;
-    }
-    if (scan.isSubscribed.test(subscription.filter())) {
-      for (Message message : messages) {
-        if (!overtaken.contains(message.topic())) {
-          send(message, subscription);
-        }
-      }
-      if (next != null) {
-        scans.addFirst(new Scan(subscription, next, scan.isSubscribed));
-      }
-    }
+    putBack(unfinished);
     outbound.drain(); // other subscriptions may wait for their retained messages
+  }
+
+  /// @return the scan for the messages that must be read again; null if there are none
+  private @Nullable Scan sendAll(Scan scan, List<Message> messages) {
+    if (!scan.isWanted()) {
+      return null;
+    }
+    for (int i = 0; i < messages.size(); i++) {
+      Message message = messages.get(i);
+      int qos = Math.min(message.qos(), scan.subscription.qos());
+      if (overtaken.contains(message.topic()) || scan.part == Part.QOS_0 && qos > 0) {
+        continue;
+      }
+      if (!loop.budgets().messages().hasPlenty()
+          && !(outbound.isReadyFor(qos) && outbound.hasMemoryFor(message, Source.STORE))) {
+        awaitedQos = qos;
+        pageMessages = Math.min(Command.RETAINED_PAGE, 2 * i + 2);
+        return i == 0 ? scan : scan.from(messages.get(i - 1).topic(), scan.part);
+      }
+      send(message, scan.subscription);
+    }
+    return null;
   }
 
   /// Sends one retained message or `$SYS` value.

@@ -1,6 +1,5 @@
 package io.relais.broker.routing;
 
-import io.netty.buffer.ByteBuf;
 import io.relais.broker.count.Counter;
 import io.relais.broker.count.Counters;
 import io.relais.broker.count.TopicMeter;
@@ -30,9 +29,6 @@ public final class Delivery {
   private static final int SCRATCH_KEPT_MAX = 1 << 20;
   private static final int FORMS = 4;
 
-  /// Payloads of this size and more are not copied for each subscriber.
-  private static final int SHARED_MIN = 64 * 1024;
-
   private final Counters counters;
   private final int loop;
   private @Nullable RouteCache metered; // where meters are found; null: there are none
@@ -57,8 +53,6 @@ public final class Delivery {
   private @Nullable PublishView frame; // the last received packet
   private boolean forwardsFrame; // that packet is the current message, and needs no changes
   private @Nullable Message message;
-  private @Nullable ByteBuf shared; // the payload, for all outboxes at once
-  private boolean sentStraight; // one subscriber got the payload directly from its array
   private @Nullable MessageTrace trace; // null unless the message is traced
   private long nowMillis;
   private @Nullable Delivery unmounted; // reused, like this one
@@ -204,7 +198,6 @@ public final class Delivery {
   }
 
   private void clearFrames() {
-    sentStraight = false;
     Arrays.fill(headLength, 0);
     if (hasLargeScratch) {
       hasLargeScratch = false;
@@ -223,10 +216,7 @@ public final class Delivery {
     if (payloadArray.length > SCRATCH_KEPT_MAX || propertyArray.length > SCRATCH_KEPT_MAX) {
       payloadArray = NONE;
       propertyArray = NONE;
-    }
-    if (shared != null) {
-      shared.release();
-      shared = null;
+      Arrays.fill(frames, NONE);
     }
   }
 
@@ -315,7 +305,7 @@ public final class Delivery {
     if (length > lengthMax) {
       return -1;
     }
-    boolean copies = payloadLength < SHARED_MIN;
+    boolean copies = !out.slices(payloadLength);
     int at = out.room(copies ? length : head);
     byte[] to = out.array();
     boolean isOnePiece = copies && frames[form] == payloadArray; // the received packet
@@ -328,7 +318,9 @@ public final class Delivery {
       to[at + idAt[form]] = (byte) (packetId >> 8);
       to[at + idAt[form] + 1] = (byte) packetId;
     }
-    if (!copies) {
+    if (copies) {
+      out.onPublishCopied();
+    } else {
       writePayload(out);
     }
     countSent(length, qos);
@@ -380,7 +372,7 @@ public final class Delivery {
     if (length > lengthMax) {
       return -1;
     }
-    boolean copies = payloadLength < SHARED_MIN;
+    boolean copies = !out.slices(payloadLength);
     int at = out.room(copies ? length : length - payloadLength);
     byte[] to = out.array();
     to[at++] = header(qos, retain, dup);
@@ -405,6 +397,7 @@ public final class Delivery {
     at += propertyLength;
     if (copies) {
       System.arraycopy(payloadArray, payloadStart, to, at, payloadLength);
+      out.onPublishCopied();
     } else {
       writePayload(out);
     }
@@ -412,34 +405,13 @@ public final class Delivery {
     return length;
   }
 
-  /// Writes a large payload. The socket of the first subscriber takes as much as it can, without a
-  /// copy. The rest, and all other subscribers, share one copy.
+  /// Writes a large payload. It is copied, once for all subscribers, only if a socket does not take
+  /// all of it at once.
   private void writePayload(Outbox out) {
-    int sent = 0;
-    if (!sentStraight) {
-      sentStraight = true;
-      sent = out.sendStraight(payloadArray, payloadStart, payloadLength);
-    }
+    int sent = out.sendStraight(payloadArray, payloadStart, payloadLength);
     if (sent < payloadLength) {
-      ByteBuf rest = sharedPayload(out);
-      if (rest != null) {
-        out.append(rest.skipBytes(sent));
-      }
+      out.sendInSlices(message().payload(), sent);
     }
-  }
-
-  /// Returns a reference to the shared copy of the payload; null if there is not enough memory.
-  private @Nullable ByteBuf sharedPayload(Outbox out) {
-    ByteBuf once = shared;
-    if (once == null) {
-      once = out.allocate(payloadLength);
-      if (once == null) {
-        return null;
-      }
-      once.writeBytes(payloadArray, payloadStart, payloadLength);
-      shared = once;
-    }
-    return once.retainedDuplicate();
   }
 
   private void countSent(int length, int qos) {

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// Sends the current message of its loop to connected subscribers: directly if they are on the same
 /// loop, otherwise with a [HandOff].
 ///
+/// Loops post the batches of a turn under one lock, so all loops get batches in the same order. A
+/// turn with retained messages also flushes its lane under that lock, and the loop's own
+/// subscribers get these messages through its inbox. Every subscriber then sees retained messages
+/// in the order in which the store applies them, without waiting for the store.
+///
 /// Owner: the loop.
 public final class Distributor implements Loop.HandOffs {
   private final Loop loop;
@@ -39,7 +44,11 @@ public final class Distributor implements Loop.HandOffs {
   private final ArrayList<Subscriber> touched = new ArrayList<>();
   private final ArrayDeque<RemoteSubscriber> sentTo = new ArrayDeque<>();
   private Runnable afterFlush = () -> {};
+  private final ArrayDeque<HandOff> posted = new ArrayDeque<>();
   private HandOff[] handOffs = {};
+  private Object postingLock = new Object(); // the first loop's, from the start on
+  private long unpostedBytes;
+  private boolean hasUnpostedRetained;
   private long behind;
   private long stamp; // tells messages apart
 
@@ -54,6 +63,7 @@ public final class Distributor implements Loop.HandOffs {
   /// Called once, before there are connections.
   public void start(List<Distributor> all) {
     handOffs = all.stream().map(to -> new HandOff(loop, to)).toArray(HandOff[]::new);
+    postingLock = all.getFirst().postingLock;
     loop.start(all.stream().map(Distributor::loop).toList(), this);
   }
 
@@ -99,24 +109,61 @@ public final class Distributor implements Loop.HandOffs {
   /// Called at the end of a turn.
   public void flush() {
     assert loop.inEventLoop();
-    for (HandOff handOff : handOffs) {
-      handOff.flush();
-    }
+    post();
     for (RemoteSubscriber node; (node = sentTo.poll()) != null; ) {
       node.flush(loop, behind);
     }
     afterFlush.run();
   }
 
-  /// Whether another loop cannot keep up with this one.
-  @Override
-  public boolean isAhead() {
-    for (HandOff handOff : handOffs) {
-      if (handOff.isFull()) {
-        return true;
+  private void post() {
+    if (unpostedBytes == 0) {
+      return;
+    }
+    loop.budgets().ofNode().chargeHandOff(unpostedBytes);
+    unpostedBytes = 0;
+    synchronized (postingLock) {
+      for (HandOff handOff : handOffs) {
+        if (handOff.post()) {
+          posted.add(handOff);
+        }
+      }
+      if (hasUnpostedRetained) {
+        hasUnpostedRetained = false;
+        loop.lane().flush();
       }
     }
-    return false;
+    for (HandOff handOff; (handOff = posted.poll()) != null; ) {
+      handOff.wake();
+    }
+  }
+
+  @Override
+  public void sendRetained() {
+    if (hasUnpostedRetained) {
+      post();
+    }
+  }
+
+  /// The loop must not be in the middle of a delivery.
+  @Override
+  public void deliverOwn() {
+    if (handOffs[loop.index()].hasMessages()) {
+      post();
+      loop.inbox().run();
+    }
+  }
+
+  @Override
+  public boolean isAhead() {
+    return loop.budgets().ofNode().areHandOffsFull(unpostedBytes);
+  }
+
+  /// Frees the arrays that are kept for the next batches.
+  public void trim() {
+    for (HandOff handOff : handOffs) {
+      handOff.dropSpare();
+    }
   }
 
   /// Makes other nodes deliver the log's messages up to `position` before any message that this
@@ -214,14 +261,23 @@ public final class Distributor implements Loop.HandOffs {
 
   private void sendToLoops(Route route, boolean stored) {
     SubscriptionList[] @Nullable [] receivers = route.receivers(stored);
+    if (receivers.length == 1) {
+      deliver(route, stored);
+      return;
+    }
+    int loops = 0;
+    for (SubscriptionList[] lists : receivers) {
+      loops += lists == null ? 0 : 1;
+    }
+    hasUnpostedRetained |= loops > 0 && delivery.retain();
     for (int i = 0; i < receivers.length; i++) {
       if (receivers[i] == null) {
         continue;
       }
-      if (i == loop.index()) {
+      if (i == loop.index() && !delivery.retain() && !handOffs[i].hasMessages()) {
         deliver(route, stored);
       } else {
-        handOffs[i].add(delivery, route, stored, null);
+        unpostedBytes += handOffs[i].add(delivery, route, stored, null, loops > 1);
       }
     }
   }
@@ -229,10 +285,11 @@ public final class Distributor implements Loop.HandOffs {
   /// Sends the message to the chosen member of a shared group.
   void distributeToMember(Subscription member, Route route) {
     Loop owner = member.session().loop();
-    if (owner == loop) {
+    HandOff handOff = handOffs[owner.index()];
+    if (owner == loop && !handOff.hasMessages()) {
       deliverToMember(member);
     } else {
-      handOffs[owner.index()].add(delivery, route, false, member);
+      unpostedBytes += handOff.add(delivery, route, false, member, false);
     }
   }
 

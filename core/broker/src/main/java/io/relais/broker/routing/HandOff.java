@@ -5,7 +5,6 @@ import io.relais.broker.trace.MessageTrace;
 import io.relais.protocol.PublishView;
 import io.relais.storage.Message;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,19 +14,24 @@ import org.slf4j.LoggerFactory;
 /// them with one task. Small messages are copied as bytes, large ones are objects that the loops
 /// share.
 ///
-/// Owner: the source loop collects a batch, the target loop delivers it. Limits: if more than
-/// [#FULL_BYTES] are in flight, the source loop stops reading from its publishers.
+/// Owner: the source loop collects a batch, the target loop delivers it. Limits: if too many bytes
+/// are in flight between all loops, they stop reading from their publishers. One spare batch, which
+/// counts in the node's budget for spare arrays.
 final class HandOff {
   private static final Logger LOG = LoggerFactory.getLogger(HandOff.class);
-  static final long FULL_BYTES = 16 << 20;
   private static final int COPIED_MAX = 4096;
+
+  /// The limit if several loops get the message, because each of them would keep its own copy.
+  private static final int COPIED_FOR_SEVERAL_MAX = 512;
+
+  private static final int SLOT_BYTES = 32; // in the arrays of a batch
 
   /// A message that is being traced.
   private record Followed(Message message, MessageTrace trace) {}
 
   /// The messages of one turn.
   private final class Batch implements Runnable {
-    byte[] bytes = new byte[16 * 1024];
+    byte[] bytes = new byte[1024];
     int used;
     int count;
     long charged;
@@ -50,6 +54,10 @@ final class HandOff {
       expiries = Arrays.copyOf(expiries, more);
     }
 
+    long heapBytes() {
+      return bytes.length + (long) SLOT_BYTES * ends.length;
+    }
+
     /// Runs on the target loop.
     @Override
     public void run() {
@@ -65,16 +73,19 @@ final class HandOff {
           start = ends[i];
         }
       }
-      inTransit.addAndGet(-charged);
+      to.loop().budgets().ofNode().chargeHandOff(-charged);
       Arrays.fill(what, 0, count, null);
       Arrays.fill(members, 0, count, null);
       used = 0;
       count = 0;
       charged = 0;
-      if (bytes.length > FULL_BYTES / 4) {
-        bytes = new byte[16 * 1024];
+      if (from == to.loop()) {
+        undelivered--;
       }
-      spare.set(this);
+      // Only this loop stores a spare batch.
+      if (spare.get() == null && to.loop().budgets().spareArrays().tryCharge(heapBytes())) {
+        spare.set(this);
+      }
       if (from.waitsForRelief()) {
         from.eventLoop().execute(from::relieve);
       }
@@ -110,30 +121,39 @@ final class HandOff {
   private final Loop from;
   private final Distributor to;
   private final AtomicReference<@Nullable Batch> spare = new AtomicReference<>();
-  private final AtomicLong inTransit = new AtomicLong();
   private @Nullable Batch gathering;
+  private int undelivered; // batches; only counted if source and target are the same loop
 
   HandOff(Loop from, Distributor to) {
     this.from = from;
     this.to = to;
   }
 
-  boolean isFull() {
-    return inTransit.get() > FULL_BYTES;
+  /// For the hand-off of a loop to itself: whether a direct delivery would overtake messages.
+  boolean hasMessages() {
+    return undelivered > 0;
   }
 
   /// Called on the source loop.
   ///
   /// @param stored persistent sessions get the message from their queues
   /// @param member the chosen member of a shared group; null: all subscribers on the target loop
-  void add(Delivery delivery, Route route, boolean stored, @Nullable Subscription member) {
+  /// @param isForSeveral whether other loops get the message too
+  /// @return the bytes that the message adds
+  int add(
+      Delivery delivery,
+      Route route,
+      boolean stored,
+      @Nullable Subscription member,
+      boolean isForSeveral) {
     Batch batch = gathering;
     if (batch == null) {
-      batch = spare.getAndSet(null);
+      batch = takeSpare();
       if (batch == null) {
         batch = new Batch();
       }
       gathering = batch;
+      undelivered += from == to.loop() ? 1 : 0;
       from.arm();
     }
     if (batch.count == batch.ends.length) {
@@ -146,11 +166,13 @@ final class HandOff {
     PublishView view = delivery.frame();
     int length = view == null ? 0 : view.end() - view.start();
     MessageTrace trace = delivery.trace();
-    if (view == null || length > COPIED_MAX || trace != null) {
+    if (view == null
+        || length > (isForSeveral ? COPIED_FOR_SEVERAL_MAX : COPIED_MAX)
+        || trace != null) {
       Message message = delivery.message();
       batch.what[i] = trace == null ? message : new Followed(message, trace);
       batch.charged += message.bytes();
-      return;
+      return message.bytes();
     }
     if (batch.used + length > batch.bytes.length) {
       batch.bytes =
@@ -165,15 +187,35 @@ final class HandOff {
     if (view.version().isV5()) {
       batch.flags[i] |= V5;
     }
+    return length;
   }
 
-  /// Called at the end of the source loop's turn.
-  void flush() {
-    Batch batch = gathering;
+  private @Nullable Batch takeSpare() {
+    Batch batch = spare.getAndSet(null);
     if (batch != null) {
-      gathering = null;
-      inTransit.addAndGet(batch.charged);
-      to.loop().eventLoop().execute(batch);
+      from.budgets().spareArrays().charge(-batch.heapBytes());
     }
+    return batch;
+  }
+
+  void dropSpare() {
+    var unused = takeSpare();
+  }
+
+  /// Puts the batch into the inbox of the target loop.
+  ///
+  /// @return whether there was one. The caller must then [#wake] that loop
+  boolean post() {
+    Batch batch = gathering;
+    if (batch == null) {
+      return false;
+    }
+    gathering = null;
+    to.loop().inbox().add(batch);
+    return true;
+  }
+
+  void wake() {
+    to.loop().inbox().wake();
   }
 }

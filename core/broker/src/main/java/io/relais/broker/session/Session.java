@@ -117,7 +117,7 @@ public final class Session {
     PublishPaths paths =
         store.isShared()
             ? new ClusterPaths(connection, distributor, store, remote, services.applied())
-            : new SingleNodePaths(distributor, AckLevel.of(store));
+            : new SingleNodePaths(distributor, services.applied(), AckLevel.of(store));
     this.inbound =
         new Inbound(
             status,

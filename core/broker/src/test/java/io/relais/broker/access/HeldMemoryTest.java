@@ -27,6 +27,24 @@ class HeldMemoryTest {
   }
 
   @Test
+  void a_holder_whose_time_is_over_makes_room_for_a_client_of_another_loop() {
+    var budget = new HeldMemory.Budget(100);
+    var first = new HeldMemory(budget, () -> nanos);
+    var second = new HeldMemory(budget, () -> nanos);
+    first.hold(holder("stuck"), 50);
+    first.hold(holder("also stuck"), 50);
+    assertThat(second.hold(holder("too early"), 10)).isFalse();
+    nanos += HeldMemory.TIMEOUT_NANOS;
+    first.makeRoomForOtherLoops();
+
+    assertThat(second.hold(holder("new"), 10)).isTrue();
+    first.makeRoomForOtherLoops();
+
+    assertThat(crowdedOut).containsExactly("too early", "stuck");
+    assertThat(budget.usedBytes()).isEqualTo(60);
+  }
+
+  @Test
   void who_began_first_makes_room_once_it_had_its_time() {
     HeldMemory.Holder steady = holder("steady");
     memory.hold(steady, 40);

@@ -144,6 +144,7 @@ class InboundTest {
 
     node.lane.answer(STORED);
     node.lane.answer(STORED);
+    node.flushApplied();
 
     assertThat(subscriber.payloads()).containsExactly("a", "b");
   }
@@ -153,6 +154,7 @@ class InboundTest {
     publish(inbound, retained(2, 1, "a"));
 
     node.lane.answer(new Outcome.Appended(0, true, List.of()));
+    node.flushApplied();
 
     assertThat(subscriber.payloads()).isEmpty();
     assertThat(publisher.received())

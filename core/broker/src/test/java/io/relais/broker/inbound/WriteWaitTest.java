@@ -94,6 +94,7 @@ class WriteWaitTest {
     publishStored(1, "online");
 
     node.lane.answer(STORED);
+    node.flushApplied();
 
     assertThat(subscriber.payloads()).containsExactly("offline", "online");
   }

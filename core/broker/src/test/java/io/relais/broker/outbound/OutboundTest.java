@@ -106,7 +106,12 @@ class OutboundTest {
       offer(other, "fills the window", 1);
 
       assertThat(offer(one, "x".repeat(6_000), 1)).isEqualTo(DeliveryOutcome.QUEUED);
-      assertThat(offer(other, "x".repeat(6_000), 1)).isEqualTo(DeliveryOutcome.DROPPED);
+      assertThat(offer(other, "y".repeat(5_000), 1)).isEqualTo(DeliveryOutcome.QUEUED);
+      small.runTasks();
+
+      assertThat(((Outbound) one.subscriber).waitingMessages()).isZero();
+      assertThat(((Outbound) other.subscriber).waitingMessages()).isOne();
+      assertThat(small.count(Counter.DROPPED_QUEUE_FULL)).isOne();
     }
   }
 

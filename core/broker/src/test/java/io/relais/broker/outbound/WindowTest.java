@@ -3,6 +3,7 @@ package io.relais.broker.outbound;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.loop.LoopBudgets;
+import io.relais.broker.loop.NodeBudgets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WindowTest {
-  private final LoopBudgets budgets = new LoopBudgets(16, 1);
+  private final LoopBudgets budgets = new LoopBudgets(new NodeBudgets(16), Runnable::run);
   private final Window window = new Window(budgets);
 
   private Window.Sent send(long sequence) {
@@ -72,7 +73,7 @@ class WindowTest {
   @Test
   void a_busy_window_uses_its_objects_again_within_the_budget_and_a_quiet_one_keeps_none() {
     int spareBytes = 64 + 66; // a spare object keeps its topic
-    var forForty = new LoopBudgets(128L * 40 * spareBytes, 1);
+    var forForty = new LoopBudgets(new NodeBudgets(128L * 40 * spareBytes), Runnable::run);
     var quiet = new Window(forForty);
     var busy = new Window(forForty);
     List<Window.Sent> few = sendAndAcknowledge(quiet, 0, 4);
@@ -91,7 +92,7 @@ class WindowTest {
   @ParameterizedTest
   @ValueSource(longs = {0, 100_000, 1 << 30})
   void it_behaves_like_a_map_from_ids_to_messages_over_random_histories(long memoryBytes) {
-    var window = new Window(new LoopBudgets(memoryBytes, 1));
+    var window = new Window(new LoopBudgets(new NodeBudgets(memoryBytes), Runnable::run));
     long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
     List<Window.Sent> model = new ArrayList<>();

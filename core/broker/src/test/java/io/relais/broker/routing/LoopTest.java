@@ -10,6 +10,7 @@ import io.relais.broker.count.Drops;
 import io.relais.broker.forwarding.RemoteNode;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
+import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.trace.MessageTraces;
 import io.relais.broker.trace.Timeline;
@@ -66,6 +67,7 @@ class LoopTest {
           });
   private final SubscriptionTree tree = new SubscriptionTree(2, SharedPolicy.ROUND_ROBIN);
   private final Router router = new Router(tree, store.durable(), 2, List.of());
+  private final NodeBudgets budgets = new NodeBudgets(16 << 20);
   private final Distributor first = distributor(0);
   private final Distributor second = distributor(1);
 
@@ -81,6 +83,7 @@ class LoopTest {
         store.node(),
         thread,
         store.lane(thread),
+        budgets,
         store::logTimeMillis,
         new Drops(),
         tree::meterDrop,
@@ -124,14 +127,15 @@ class LoopTest {
         new Router(
             new SubscriptionTree(1, SharedPolicy.ROUND_ROBIN), store.durable(), 1, List.of());
     Route wrong = routerOfOneLoop.route("a", "a".getBytes(StandardCharsets.UTF_8));
-    first.delivery().begin(message((int) HandOff.FULL_BYTES + 1), 0);
-    handOff.add(first.delivery(), wrong, false, null);
-    handOff.flush();
-    assertThat(handOff.isFull()).isTrue();
+    first.delivery().begin(message(1 << 20), 0);
+    budgets.chargeHandOff(handOff.add(first.delivery(), wrong, false, null, false));
+    handOff.post();
+    handOff.wake();
+    assertThat(first.isAhead()).isTrue();
 
     channel.runPendingTasks();
 
-    assertThat(handOff.isFull()).isFalse();
+    assertThat(first.isAhead()).isFalse();
   }
 
   @Test

@@ -5,6 +5,8 @@ import java.util.Arrays;
 
 /// Bytes that grow. Numbers of fixed width are big-endian, so that keys sort by them.
 public final class ByteWriter {
+  private static final int RESERVE_BYTES_MAX = 256 * 1024;
+
   private byte[] array;
   private int length;
 
@@ -25,6 +27,14 @@ public final class ByteWriter {
     return this;
   }
 
+  /// Clears the writer, and frees its array if that has grown beyond a size.
+  public void clearAndShrink(int capacityMax) {
+    clear();
+    if (array.length > capacityMax) {
+      array = new byte[0];
+    }
+  }
+
   /// Takes back what was written behind this length.
   public void cut(int to) {
     length = to;
@@ -36,7 +46,9 @@ public final class ByteWriter {
 
   private void room(int more) {
     if (array.length - length < more) {
-      array = Arrays.copyOf(array, Math.max(array.length * 2, length + more));
+      // With a reserve, so that the few bytes after a large payload do not double the array.
+      int reserve = Math.min(more / 16, RESERVE_BYTES_MAX);
+      array = Arrays.copyOf(array, Math.max(array.length * 2, length + more + reserve));
     }
   }
 

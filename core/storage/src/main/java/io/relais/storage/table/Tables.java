@@ -1,6 +1,7 @@
 package io.relais.storage.table;
 
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ public interface Tables extends AutoCloseable {
 
   /// Frees the disk space of deleted data in the background.
   void reclaim();
+
+  /// The size of the files, including deleted data. Empty while [#reclaim] runs, and without files.
+  default OptionalLong settledBytes() {
+    return OptionalLong.empty();
+  }
 
   /// Removes the deleted and overwritten values of these keys from the files. Any thread.
   default void purge(byte[] from, byte[] below) {}

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
@@ -137,13 +138,16 @@ public final class RocksTables implements Tables {
     }
   }
 
-  /// On a small disk, the write buffer and its log must be smaller.
+  /// On a small disk, the write buffer and its log must be smaller. So must the write buffer on a
+  /// machine with little memory, which the size of the heap reveals.
   private static long writeBufferBytes(Path folder) {
     try {
       Files.createDirectories(folder);
       long total =
           folder.toFile().getTotalSpace(); // works in a chroot too, where mounts are hidden
-      return Math.clamp(total / 32, WRITE_BUFFER_MIN, WRITE_BUFFER_MAX);
+      // Rounded, because the JVM reports a little less than -Xmx.
+      long heap = Long.highestOneBit(Runtime.getRuntime().maxMemory() / 8 * 9);
+      return Math.clamp(Math.min(total / 32, heap / 16), WRITE_BUFFER_MIN, WRITE_BUFFER_MAX);
     } catch (IOException e) {
       throw new StoreFailure("Cannot use the folder " + folder + ": " + e.getMessage(), e);
     }
@@ -260,6 +264,14 @@ public final class RocksTables implements Tables {
     } catch (RocksDBException e) {
       throw failure("read", e);
     }
+  }
+
+  /// The log is about as large as the write buffers.
+  @Override
+  public OptionalLong settledBytes() {
+    return reclaiming.get()
+        ? OptionalLong.empty()
+        : OptionalLong.of(files.getTotalSize() + number("rocksdb.cur-size-all-mem-tables"));
   }
 
   @Override

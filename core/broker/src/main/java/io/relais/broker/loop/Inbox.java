@@ -1,0 +1,62 @@
+package io.relais.broker.loop;
+
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The tasks that bring messages to a loop. An event loop reads its sockets before it runs its
+/// tasks, so a new PUBLISH would overtake messages that were acknowledged before it was sent. The
+/// loop can run the tasks of its inbox first.
+///
+/// Owner: any thread adds tasks, and the loop runs them. Limits: those of the senders.
+public final class Inbox {
+  private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
+
+  private final Executor loop;
+  private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger size = new AtomicInteger(); // never less than the queue's
+  private final Runnable run = this::run;
+  private boolean isRunning;
+
+  Inbox(Executor loop) {
+    this.loop = loop;
+  }
+
+  /// The caller must [#wake] the loop afterwards.
+  public void add(Runnable task) {
+    size.incrementAndGet();
+    tasks.add(task);
+  }
+
+  /// The added tasks run before any task that the caller gives the event loop after this call.
+  public void wake() {
+    loop.execute(run);
+  }
+
+  /// Runs the tasks that have arrived so far. The loop must not be in the middle of a delivery.
+  public void run() {
+    int arrived = size.get();
+    if (arrived == 0 || isRunning) {
+      return;
+    }
+    isRunning = true;
+    try {
+      for (Runnable task; arrived > 0 && (task = tasks.poll()) != null; arrived--) {
+        size.decrementAndGet();
+        runOne(task);
+      }
+    } finally {
+      isRunning = false;
+    }
+  }
+
+  private static void runOne(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) { // must not hold up the tasks behind it
+      LOG.error("Messages for an event loop were lost because of an internal error", e);
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package io.relais.broker.loop;
+
+import io.relais.broker.loop.SharedBudget.Share;
+import io.relais.storage.Message;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/// The access of one loop to the node's memory for messages. A message counts once, however many
+/// sessions hold it. The memory has two uses:
+///
+/// - Messages *wait* in backlogs. When the budget is full, [BacklogEviction] drops some.
+/// - Large payloads are being *sent* in slices. These cannot be dropped, so a session must wait
+///   before it begins another one while they use too much of the budget.
+///
+/// Owner: the loop.
+public final class MessageMemory {
+  /// How long a wish for room counts as current. Loops repeat it on every tick.
+  private static final long WANTED_MILLIS = 4 * Loop.TICK_MILLIS;
+
+  /// The messages that wait for one session.
+  public interface Backlog {
+    /// Includes the messages that other sessions hold too.
+    long bytes();
+
+    /// Drops the oldest messages until at most this much is left.
+    void cutTo(long bytesMax);
+
+    /// The backlog is empty, and has left the list. It must [#list] itself when it grows again.
+    void onUnlisted();
+  }
+
+  /// Where a large payload comes from.
+  public enum Source {
+    /// It is in memory anyway.
+    MEMORY(6),
+    /// It can be read again later, so it leaves room for live messages.
+    STORE(4);
+
+    /// The part of the budget that payloads may use while they are sent.
+    private final int eighths;
+
+    Source(int eighths) {
+      this.eighths = eighths;
+    }
+  }
+
+  /// @param resume returns false if the session has ended
+  private record Waiter(int payloadBytes, BooleanSupplier resume) {}
+
+  private final Share budget;
+  private final LargePayloads payloads;
+  private final BacklogEviction eviction;
+  private final Executor loop;
+  private final Set<Backlog> backlogs = new HashSet<>();
+  private final ArrayDeque<Waiter> waitersFromMemory = new ArrayDeque<>(0);
+  private final ArrayDeque<Waiter> waitersFromStore = new ArrayDeque<>(0);
+
+  MessageMemory(Share budget, LargePayloads payloads, BacklogEviction eviction, Executor loop) {
+    this.budget = budget;
+    this.payloads = payloads;
+    this.eviction = eviction;
+    this.loop = loop;
+    eviction.add(this);
+  }
+
+  // ---- messages that wait
+
+  /// Charges a message unless it is held already, and the caller's own bytes for it.
+  ///
+  /// @return the message that the caller must keep instead, and later [#release]
+  public Message hold(Message message, long entryBytes) {
+    Message held = message;
+    if (isLarge(message)) {
+      held = message.withPayload(payloads.hold(message.payload(), false, budget));
+    }
+    budget.charge(entryBytes + (held.addHolder() ? unsharedBytes(held) : 0));
+    return held;
+  }
+
+  public void release(Message held, long entryBytes) {
+    budget.charge(-entryBytes - (held.removeHolder() ? unsharedBytes(held) : 0));
+    if (isLarge(held)) {
+      payloads.release(held.payload(), false, budget);
+    }
+  }
+
+  private static boolean isLarge(Message message) {
+    return message.payload().length >= LargePayloads.BYTES_MIN;
+  }
+
+  private static int unsharedBytes(Message message) {
+    return message.bytes() - (isLarge(message) ? message.payload().length : 0);
+  }
+
+  /// Decides whether a message that was just held may stay. The budget can be exceeded by a quarter
+  /// while the largest backlogs are being cut.
+  public boolean makeRoomFor(Message held) {
+    long excess = excessBytes();
+    if (excess <= 0) {
+      return true;
+    }
+    eviction.start();
+    return excess - held.bytes() <= budget.bytesMax() / 4;
+  }
+
+  /// Whether messages that can be read again, or are not essential, may wait in memory.
+  public boolean hasPlenty() {
+    return budget.usedBytes() < budget.bytesMax() / 4;
+  }
+
+  public boolean isFull() {
+    return excessBytes() > 0;
+  }
+
+  /// Waiting messages can always use an eighth of the budget, even next to a huge payload.
+  private long excessBytes() {
+    long excess = budget.usedBytes() - budget.bytesMax();
+    return excess <= 0
+        ? excess
+        : excess - Math.max(0, payloads.sendingBytes() - budget.bytesMax() / 8 * 7);
+  }
+
+  /// Makes a backlog known to the eviction.
+  public void list(Backlog backlog) {
+    backlogs.add(backlog);
+  }
+
+  /// Whether the loops must stop reading from publishers.
+  boolean isEvicting() {
+    return eviction.isRunning();
+  }
+
+  void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  /// @return the size of the largest backlog afterwards
+  long cutBacklogsTo(long bytesMax) {
+    long largest = 0;
+    for (Backlog backlog : List.copyOf(backlogs)) { // a drop can publish an event
+      if (backlog.bytes() > bytesMax) {
+        backlog.cutTo(bytesMax);
+      }
+      largest = Math.max(largest, backlog.bytes());
+    }
+    return largest;
+  }
+
+  // ---- payloads that are sent in slices
+
+  /// Whether any payload may begin to be sent.
+  public boolean hasRoomToSend(Source source) {
+    return roomToSend(source) > 0;
+  }
+
+  private long roomToSend(Source source) {
+    return budget.bytesMax() / 8 * source.eighths - payloads.sendingBytes();
+  }
+
+  /// Whether this payload may begin to be sent.
+  public boolean hasRoomToSend(byte[] payload, Source source) {
+    return hasRoomToSend(source) || payloads.isBeingSent(payload);
+  }
+
+  /// Resumes a session when it is its turn to send a payload.
+  ///
+  /// @param resume returns false if the session has ended
+  public void awaitRoomToSend(int payloadBytes, Source source, BooleanSupplier resume) {
+    (source == Source.STORE ? waitersFromStore : waitersFromMemory)
+        .add(new Waiter(payloadBytes, resume));
+  }
+
+  /// For a sender that retries by itself. Stalled clients lose their payloads only on demand.
+  public void onRoomWanted(long nowMillis) {
+    payloads.onRoomWanted(nowMillis);
+  }
+
+  /// Whether any loop has a session that waits for its turn to send.
+  boolean isRoomWanted(long nowMillis) {
+    return nowMillis - payloads.wantedAtMillis() < WANTED_MILLIS && !hasRoomToSend(Source.STORE);
+  }
+
+  /// @return the array that the caller must send instead, and later pass to [#endSending]
+  byte[] beginSending(byte[] payload) {
+    return payloads.hold(payload, true, budget);
+  }
+
+  void endSending(byte[] held) {
+    payloads.release(held, true, budget);
+  }
+
+  void onTick(long nowMillis) {
+    resume(waitersFromMemory, Source.MEMORY);
+    resume(waitersFromStore, Source.STORE);
+    if (!waitersFromMemory.isEmpty() || !waitersFromStore.isEmpty()) {
+      payloads.onRoomWanted(nowMillis);
+    }
+    for (Iterator<Backlog> listed = backlogs.iterator(); listed.hasNext(); ) {
+      Backlog backlog = listed.next();
+      if (backlog.bytes() == 0) {
+        listed.remove();
+        backlog.onUnlisted();
+      }
+    }
+  }
+
+  /// Resumes only as many sessions as this loop's part of the room suffices for, because each of
+  /// the others would read its payload in vain.
+  private void resume(ArrayDeque<Waiter> waiters, Source source) {
+    long room = Math.ceilDiv(roomToSend(source), eviction.loops());
+    for (int left = waiters.size(); left > 0 && room > 0; left--) {
+      Waiter next = waiters.remove();
+      if (next.resume.getAsBoolean()) {
+        room -= next.payloadBytes;
+      }
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.relais.broker.loop;
+
+import io.netty.util.internal.PlatformDependent;
+import io.relais.broker.access.ByteBudget;
+import io.relais.broker.access.HeldMemory;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// How much memory all clients of a node may use together, whatever the number of loops. Each loop
+/// uses these budgets through its [LoopBudgets]. docs/limits.md has the same table.
+///
+/// Owner: any thread.
+public final class NodeBudgets {
+  // For a very small embedded broker.
+  private static final long STRANGERS_BYTES_MIN = 1 << 20;
+  private static final long UNFINISHED_BYTES_MIN = 4 << 20;
+  private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
+
+  /// More would only add latency.
+  private static final long HAND_OFF_BYTES_MAX = 32 << 20;
+
+  final HeldMemory.Budget strangers;
+  final HeldMemory.Budget unfinished;
+  final ByteBudget longNames;
+  final ByteBudget newerRetained;
+  final SharedBudget messages;
+  final SharedBudget windows;
+  final SharedBudget spareWindowEntries;
+  final SharedBudget outputArrays;
+  final SharedBudget spareArrays;
+  final SharedBudget unsent;
+  final LargePayloads payloads = new LargePayloads();
+  final BacklogEviction eviction = new BacklogEviction();
+
+  private final long handOffBytesMax;
+  private final AtomicLong handOffBytes = new AtomicLong();
+
+  /// @param heapBytes the broker's part of the heap. It also limits direct memory
+  public NodeBudgets(long heapBytes) {
+    strangers = new HeldMemory.Budget(Math.max(heapBytes / 8, STRANGERS_BYTES_MIN));
+    unfinished = new HeldMemory.Budget(Math.max(heapBytes / 8, UNFINISHED_BYTES_MIN));
+    longNames = new ByteBudget(Math.max(heapBytes / 16, LONG_NAMES_BYTES_MIN));
+    newerRetained = new ByteBudget(Math.max(heapBytes / 32, 1));
+    messages = new SharedBudget(heapBytes / 4);
+    windows = new SharedBudget(heapBytes / 16);
+    spareWindowEntries = new SharedBudget(heapBytes / 128);
+    outputArrays = new SharedBudget(heapBytes / 16);
+    spareArrays = new SharedBudget(heapBytes / 32);
+    unsent = new SharedBudget(Math.min(heapBytes, PlatformDependent.maxDirectMemory()) / 2);
+    handOffBytesMax = Math.min(heapBytes / 16, HAND_OFF_BYTES_MAX);
+  }
+
+  /// @param bytes of messages that go from one loop to another; negative when they have arrived
+  public void chargeHandOff(long bytes) {
+    handOffBytes.addAndGet(bytes);
+  }
+
+  /// @param unchargedBytes what the calling loop has collected in this turn
+  public boolean areHandOffsFull(long unchargedBytes) {
+    return handOffBytes.get() + unchargedBytes > handOffBytesMax;
+  }
+
+  /// For clients that have not logged in.
+  public long strangersBytes() {
+    return strangers.usedBytes();
+  }
+
+  /// For incomplete packets.
+  public long unfinishedBytes() {
+    return unfinished.usedBytes();
+  }
+
+  /// For messages that wait in memory, or are being written in slices.
+  public long messageBytes() {
+    return messages.usedBytes();
+  }
+
+  /// For tracking messages in flight.
+  public long windowBytes() {
+    return windows.usedBytes();
+  }
+
+  /// For packets that sockets have not accepted yet.
+  public long outputBytes() {
+    return outputArrays.usedBytes() + unsent.usedBytes();
+  }
+}

@@ -1,0 +1,86 @@
+package io.relais.broker.loop;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// A number of bytes that all loops of a node use together. Each loop borrows blocks for its
+/// [Share], so that charging a message rarely writes memory that other threads read.
+///
+/// A budget only counts. Its users decide what happens when it is full. Bytes that one loop has
+/// charged may be released by another.
+///
+/// Owner: any thread.
+public final class SharedBudget {
+  private static final long BLOCK_BYTES_MAX = 64 * 1024;
+  private static final int BLOCKS_MIN = 1024;
+
+  private final long bytesMax;
+  private final long blockBytes;
+  private final AtomicLong borrowed = new AtomicLong();
+
+  SharedBudget(long bytesMax) {
+    this.bytesMax = bytesMax;
+    this.blockBytes = Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS_MIN);
+  }
+
+  /// Includes up to two unused blocks for each busy loop.
+  public long usedBytes() {
+    return Math.max(0, borrowed.get());
+  }
+
+  Share newShare() {
+    return new Share();
+  }
+
+  /// The access of one loop to the budget.
+  ///
+  /// Owner: the loop.
+  public final class Share {
+    private long unused; // borrowed, but not charged
+
+    /// @param bytes negative to release them
+    public void charge(long bytes) {
+      unused -= bytes;
+      if (unused < 0 || unused > 2 * blockBytes) {
+        keepUnused(blockBytes);
+      }
+    }
+
+    /// Charges the bytes only if they fit.
+    public boolean tryCharge(long bytes) {
+      boolean fits = usedBytes() + bytes <= bytesMax;
+      if (fits) {
+        charge(bytes);
+      }
+      return fits;
+    }
+
+    /// The bytes that all loops use.
+    long usedBytes() {
+      return borrowed.get() - unused;
+    }
+
+    long bytesMax() {
+      return bytesMax;
+    }
+
+    public boolean isFull() {
+      return usedBytes() >= bytesMax;
+    }
+
+    boolean isHalfFull() {
+      return usedBytes() >= bytesMax / 2;
+    }
+
+    /// Called regularly, so that an idle loop has no blocks.
+    void returnUnused() {
+      if (unused != 0) {
+        keepUnused(0);
+      }
+    }
+
+    private void keepUnused(long bytes) {
+      borrowed.addAndGet(bytes - unused);
+      unused = bytes;
+    }
+  }
+}

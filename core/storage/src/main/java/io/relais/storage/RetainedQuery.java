@@ -1,0 +1,8 @@
+package io.relais.storage;
+
+import org.jspecify.annotations.Nullable;
+
+/// Selects the retained messages that match a filter.
+///
+/// @param after the last topic of the previous page; null: start with the first
+public record RetainedQuery(String filter, @Nullable String after) {}
