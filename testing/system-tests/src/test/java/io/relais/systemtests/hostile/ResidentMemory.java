@@ -1,5 +1,6 @@
 package io.relais.systemtests.hostile;
 
+import io.relais.testkit.Commands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,16 +15,25 @@ public record ResidentMemory(long pid) {
 
   /// VmRSS in MiB.
   public int mebibytes() {
+    return mebibytes("VmRSS:");
+  }
+
+  /// Without the pages of files, which the kernel can evict.
+  public int anonymousMebibytes() {
+    return mebibytes("RssAnon:");
+  }
+
+  private int mebibytes(String field) {
     try {
       for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
-        if (line.startsWith("VmRSS:")) {
+        if (line.startsWith(field)) {
           return Integer.parseInt(line.replaceAll("\\D", "")) / 1024;
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException("process " + pid + " is gone", e);
     }
-    throw new IllegalStateException("no VmRSS of process " + pid);
+    throw new IllegalStateException("process " + pid + " has no " + field);
   }
 
   /// Asks its JVM for a full collection. A serial heap never shrinks between collections, so this
@@ -50,6 +60,14 @@ public record ResidentMemory(long pid) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted while jcmd ran", e);
     }
+  }
+
+  /// The beginning of the heap's histogram.
+  public String largestClasses() {
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    return String.join(
+        "\n",
+        Commands.run(jcmd, String.valueOf(pid), "GC.class_histogram").lines().limit(10).toList());
   }
 
   /// Waits up to 30 s until it is at most this much.

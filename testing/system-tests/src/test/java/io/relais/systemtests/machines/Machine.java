@@ -1,0 +1,43 @@
+package io.relais.systemtests.machines;
+
+import static io.relais.systemtests.machines.Scenario.pick;
+
+import io.relais.testkit.Commands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// The hardware of each node, and the number of nodes.
+record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
+  static Machine generate(RandomGenerator random) {
+    return new Machine(
+        pick(random, 1, 2, 4, 4, 16, 64),
+        pick(random, 512, 512, 1024, 1024, 2048, 4096),
+        random.nextInt(4) == 0,
+        pick(random, 1, 1, 1, 1, 3));
+  }
+
+  /// Asks the launcher's script for the memory options.
+  List<String> jvmOptions(Path folder) throws IOException {
+    Path proc = Files.createDirectories(folder.resolve("proc"));
+    Files.writeString(proc.resolve("meminfo"), "MemTotal: " + mebibytes * 1024 + " kB\n");
+    String memory =
+        Commands.run(Commands.inRepository("dist/packaging/memory").toString(), folder.toString());
+    List<String> options = new ArrayList<>(List.of(memory.strip().split(" ")));
+    options.add("-XX:ActiveProcessorCount=" + cores);
+    return options;
+  }
+
+  /// As in docs/limits.md.
+  long heapBytes() {
+    return Math.min(mebibytes / 2, 1024) * (1L << 20);
+  }
+
+  /// The budget for messages that wait in memory, as in docs/limits.md.
+  long waitingBytesMax() {
+    return heapBytes() / 4;
+  }
+}

@@ -1,0 +1,192 @@
+package io.relais.systemtests.machines;
+
+import static java.util.stream.Collectors.joining;
+
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ReferenceCountUtil;
+import io.relais.systemtests.api.Api;
+import io.relais.systemtests.clients.Certificates;
+import io.relais.systemtests.hostile.ResidentMemory;
+import io.relais.systemtests.machines.Workload.Transport;
+import io.relais.testkit.FaultyDisk;
+import io.relais.testkit.Link;
+import io.relais.testkit.RelaisProcess;
+import io.relais.testkit.ServerProcess;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// The processes of a scenario. They have default settings, apart from their addresses and what the
+/// workload needs.
+///
+/// Owner: any thread, after [#start].
+final class Nodes implements AutoCloseable {
+  /// The `relais` command of another build, to compare it with this one.
+  private static final String LAUNCHER = System.getProperty("relais.machines.launcher", "");
+
+  private static final Duration SLOW_SYNC = Duration.ofMillis(30);
+
+  /// @param port of the listener with the subscribers' transport
+  record Node(
+      ServerProcess process, InetSocketAddress tcp, InetSocketAddress port, Path unix, Api api) {
+    ResidentMemory memory() {
+      return new ResidentMemory(process.pid());
+    }
+
+    /// The sum of the series whose names begin like this.
+    long metric(String prefix) {
+      return api.get("/metrics")
+          .is(200)
+          .body()
+          .lines()
+          .filter(line -> line.startsWith(prefix))
+          .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    }
+  }
+
+  private final Scenario scenario;
+  private final Path folder;
+  private final Certificates certificates;
+  private final SslContext trust;
+  private final List<Node> all = new ArrayList<>();
+
+  Nodes(Scenario scenario, Path folder) throws IOException {
+    this.scenario = scenario;
+    this.folder = folder;
+    certificates = Certificates.make(folder);
+    trust =
+        SslContextBuilder.forClient()
+            .sslProvider(SslProvider.OPENSSL_REFCNT)
+            .trustManager(certificates.authority().toFile())
+            .endpointIdentificationAlgorithm(null)
+            .build();
+  }
+
+  void start() throws IOException {
+    Machine machine = scenario.machine();
+    String members =
+        IntStream.range(0, machine.nodes())
+            .mapToObj(index -> "n" + index + "=127.0.0.1:" + ServerProcess.freePort())
+            .collect(joining(","));
+    List<FaultyDisk> disks = new ArrayList<>();
+    for (int index = 0; index < machine.nodes(); index++) {
+      Path home = Files.createDirectory(folder.resolve("n" + index));
+      List<String> settings = new ArrayList<>(List.of("node.id=n" + index));
+      if (machine.nodes() > 1) {
+        settings.add("cluster.members=" + members);
+      }
+      Map<String, String> environment = new HashMap<>();
+      if (machine.hasSlowDisk()) {
+        disks.add(new FaultyDisk(Files.createDirectory(home.resolve("disk"))));
+        environment.putAll(disks.getLast().environment());
+        settings.add("data=" + disks.getLast().watched().resolve("data"));
+      }
+      all.add(launch(home, settings, environment));
+    }
+    all.forEach(node -> node.process.awaitReady());
+    disks.forEach(disk -> disk.slowSyncs(SLOW_SYNC));
+  }
+
+  private Node launch(Path home, List<String> settings, Map<String, String> environment)
+      throws IOException {
+    InetSocketAddress tcp = freeAddress();
+    InetSocketAddress port = freeAddress();
+    InetSocketAddress api = freeAddress();
+    Path unix = home.resolve("mqtt.sock");
+    settings.add("admin.bind=127.0.0.1:" + api.getPort());
+    settings.add("listeners.0.bind=127.0.0.1:" + tcp.getPort());
+    settings.add(
+        "listeners.1.bind="
+            + (transport() == Transport.UNIX ? unix : "127.0.0.1:" + port.getPort()));
+    settings.add(
+        "listeners.1.transport=" + transport().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    if (isSecure()) {
+      settings.add("listeners.1.tls.certificate=" + certificates.certificate());
+      settings.add("listeners.1.tls.key=" + certificates.key());
+    }
+    if (scenario.workload().messages().payloadBytes() > Workload.DEFAULT_PAYLOAD_LIMIT) {
+      settings.add("limits.payload-bytes=16MiB");
+    }
+    if (scenario.workload().kind() == Workload.Kind.REPLAYED) {
+      settings.add("streams.load.filter=load/#");
+    }
+    List<String> options = scenario.machine().jvmOptions(folder);
+    environment.put("RELAIS_JVM_OPTIONS", String.join(" ", options));
+    List<String> command =
+        new ArrayList<>(
+            LAUNCHER.isEmpty()
+                ? RelaisProcess.command(options, "start")
+                : List.of(LAUNCHER, "start"));
+    settings.forEach(setting -> command.addAll(List.of("--set", setting)));
+    ServerProcess process =
+        ServerProcess.start(
+            "relais", command, home, environment, line -> line.contains("Relais is ready"));
+    return new Node(process, tcp, port, unix, Api.at(api, null));
+  }
+
+  private static InetSocketAddress freeAddress() {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerProcess.freePort());
+  }
+
+  private Transport transport() {
+    return scenario.workload().subscribers().transport();
+  }
+
+  private boolean isSecure() {
+    return transport() == Transport.TLS || transport() == Transport.SECURE_WEBSOCKET;
+  }
+
+  List<Node> all() {
+    return all;
+  }
+
+  /// Spreads clients evenly over the nodes.
+  Node of(int client) {
+    return all.get(client % all.size());
+  }
+
+  Link linkOfSubscriber(int subscriber) throws IOException {
+    Node node = of(subscriber);
+    Link link = transport() == Transport.UNIX ? Link.unix(node.unix) : Link.tcp(node.port);
+    if (isSecure()) {
+      link = NativeTls.over(link, trust);
+    }
+    if (transport() != Transport.WEBSOCKET && transport() != Transport.SECURE_WEBSOCKET) {
+      return link;
+    }
+    Link framed = link.webSocket("localhost", "/mqtt", List.of("mqtt"));
+    var payloads = new FramePayloads(new BufferedInputStream(link.in()));
+    return new Link(payloads, framed.out(), link.cut(), link.close());
+  }
+
+  long sum(String metricPrefix) {
+    return all.stream().mapToLong(node -> node.metric(metricPrefix)).sum();
+  }
+
+  String output() {
+    return all.stream().map(node -> node.process.output()).collect(joining("\n---\n"));
+  }
+
+  @Override
+  public void close() {
+    for (Node node : all) {
+      node.process.kill();
+      node.process.awaitEnd(Run.STALL_MAX);
+      node.api.close();
+    }
+    ReferenceCountUtil.release(trust);
+  }
+}

@@ -1,0 +1,159 @@
+package io.relais.systemtests.machines;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.testkit.MqttSocket.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.PacketType;
+import io.relais.protocol.Properties;
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.testkit.MqttSocket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Clients on different event loops see the order that one loop would give them. Consecutive
+/// connections go to different loops.
+@Tag("faults")
+class OrderAcrossLoopsTest {
+  private static final int LOOPS = 3;
+  private static final int BURSTS = 20;
+  private static final int TOPICS_OF_BURST = 25;
+  private static final int TRIES = 1_000;
+
+  @RegisterExtension final EmbeddedRelais relais = EmbeddedRelais.start("threads.loops=" + LOOPS);
+
+  private MqttSocket client() {
+    return relais.clients().connected(MQTT_5).timeout(Duration.ofSeconds(30));
+  }
+
+  private List<MqttSocket> oneOnEachLoop(String filter) {
+    return Stream.generate(() -> client().subscribe(filter, 0)).limit(LOOPS).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1, 1", "0, 1", "2, 2"})
+  void the_last_retained_value_of_every_subscriber_is_the_stored_one(int qosOfA, int qosOfB) {
+    List<MqttSocket> subscribers = oneOnEachLoop("state/+");
+    var together = new Phaser(2);
+    MqttSocket a = client();
+    MqttSocket b = client();
+    int topics = BURSTS * TOPICS_OF_BURST;
+
+    var other =
+        CompletableFuture.runAsync(
+            () -> retain(a, "a", qosOfA, together), Thread.ofPlatform()::start);
+    retain(b, "b", qosOfB, together);
+    other.join();
+
+    Map<String, String> stored = lastValues(client().subscribe("state/+", 0), topics);
+    for (MqttSocket subscriber : subscribers) {
+      assertThat(lastValues(subscriber, 2 * topics)).isEqualTo(stored);
+    }
+  }
+
+  private static void retain(MqttSocket publisher, String value, int qos, Phaser together) {
+    try {
+      for (int burst = 0; burst < BURSTS; burst++) {
+        List<Packet.Publish> messages = new ArrayList<>();
+        for (int i = 0; i < TOPICS_OF_BURST; i++) {
+          String topic = "state/" + (burst * TOPICS_OF_BURST + i);
+          int packetId = qos == 0 ? 0 : publisher.nextPacketId();
+          messages.add(
+              new Packet.Publish(
+                  false, qos, true, topic, packetId, Properties.NONE, value.getBytes(UTF_8)));
+        }
+        together.arriveAndAwaitAdvance();
+        publisher.sendTogether(messages.toArray(Packet[]::new));
+        if (qos == 1) {
+          messages.forEach(message -> publisher.expectAck(PacketType.PUBACK, message.packetId()));
+        } else if (qos == 2) {
+          messages.forEach(message -> publisher.expectAck(PacketType.PUBREC, message.packetId()));
+          messages.forEach(message -> publisher.sendPubrel(message.packetId()));
+          messages.forEach(message -> publisher.expectAck(PacketType.PUBCOMP, message.packetId()));
+        }
+      }
+      publisher.publishRetained("stored", "", 1);
+    } finally {
+      together.arriveAndDeregister();
+    }
+  }
+
+  private static Map<String, String> lastValues(MqttSocket subscriber, int messages) {
+    Map<String, String> values = new HashMap<>();
+    for (int i = 0; i < messages; i++) {
+      Packet.Publish message = subscriber.expectPublish();
+      values.put(message.topic(), text(message));
+    }
+    return values;
+  }
+
+  @Test
+  void retained_and_plain_messages_of_a_publisher_stay_in_order_on_every_loop() {
+    List<MqttSocket> subscribers = oneOnEachLoop("t");
+
+    client()
+        .sendTogether(
+            IntStream.range(0, TRIES)
+                .mapToObj(
+                    i ->
+                        new Packet.Publish(
+                            false,
+                            0,
+                            i % 7 == 3,
+                            "t",
+                            0,
+                            Properties.NONE,
+                            ("" + i).getBytes(UTF_8)))
+                .toArray(Packet[]::new));
+
+    subscribers.forEach(subscriber -> expectNumbers(subscriber, TRIES));
+  }
+
+  private static void expectNumbers(MqttSocket subscriber, int count) {
+    for (int i = 0; i < count; i++) {
+      assertThat(text(subscriber.expectPublish())).isEqualTo("" + i);
+    }
+  }
+
+  @Test
+  void a_message_does_not_overtake_one_that_was_acknowledged_before_it_was_published() {
+    List<MqttSocket> subscribers = oneOnEachLoop("t");
+    List<MqttSocket> publishers = List.of(client(), client());
+
+    for (int i = 0; i < 2 * TRIES; i++) {
+      publishers.get(i % 2).publish("t", "" + i, 1);
+    }
+
+    subscribers.forEach(subscriber -> expectNumbers(subscriber, 2 * TRIES));
+  }
+
+  @Test
+  void a_reply_does_not_overtake_its_request() {
+    List<MqttSocket> observers = oneOnEachLoop("call/+");
+    MqttSocket responder = client().subscribe("call/request", 0);
+    MqttSocket requester = client().subscribe("call/reply", 0);
+
+    for (int i = 0; i < 2 * TRIES; i += 2) {
+      requester.publish("call/request", "" + i, 0);
+      responder.expectPublish();
+      responder.publish("call/reply", "" + (i + 1), 0);
+      requester.expectPublish();
+    }
+
+    observers.forEach(observer -> expectNumbers(observer, 2 * TRIES));
+  }
+}

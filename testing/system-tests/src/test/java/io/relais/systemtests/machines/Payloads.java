@@ -1,0 +1,30 @@
+package io.relais.systemtests.machines;
+
+import java.util.Arrays;
+import java.util.SplittableRandom;
+
+/// The payloads of a run. They differ from each other, but are all parts of one array.
+final class Payloads {
+  private final byte[] random;
+  private final int length;
+
+  Payloads(Workload.Messages messages) {
+    length = messages.payloadBytes();
+    random = new byte[length + messages.count()];
+    new SplittableRandom(1).nextBytes(random);
+  }
+
+  int length() {
+    return length;
+  }
+
+  byte[] of(int message) {
+    return Arrays.copyOfRange(random, message, message + length);
+  }
+
+  /// Whether a payload has these bytes at an offset.
+  boolean matches(int message, int offset, byte[] part, int partLength) {
+    int from = message + offset;
+    return Arrays.equals(random, from, from + partLength, part, 0, partLength);
+  }
+}
