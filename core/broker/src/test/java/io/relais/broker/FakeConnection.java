@@ -50,6 +50,9 @@ public final class FakeConnection implements ConnectionControl {
 
   /// The packets that have left since the last call.
   List<Packet> takeSent() throws MalformedPacket {
+    while (channel.runScheduledPendingTasks() >= 0 || channel.hasPendingTasks()) {
+      channel.runPendingTasks(); // a large payload leaves in several turns
+    }
     var all = new ByteArrayOutputStream();
     for (ByteBuf buffer; (buffer = channel.readOutbound()) != null; ) {
       all.writeBytes(ByteBufUtil.getBytes(buffer));

@@ -1,6 +1,7 @@
 package io.relais.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -20,12 +21,14 @@ import io.relais.broker.inbound.PublishedTopics;
 import io.relais.broker.inbound.SingleNodePaths;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
+import io.relais.broker.loop.MessageMemory;
 import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.outbound.Outbound;
 import io.relais.broker.rate.FlappingLimits;
 import io.relais.broker.rate.RateSettings;
 import io.relais.broker.rate.Rates;
+import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Router;
 import io.relais.broker.routing.Subscription;
@@ -161,7 +164,7 @@ public final class OneLoop implements AutoCloseable {
   }
 
   /// @param owner the thread that owns the parts; null: that of the test
-  OneLoop(@Nullable EventLoop owner, long memoryBytes, Options options, boolean clustered) {
+  public OneLoop(@Nullable EventLoop owner, long memoryBytes, Options options, boolean clustered) {
     settings = options.settings();
     tasks.freezeTime();
     var node =
@@ -357,7 +360,19 @@ public final class OneLoop implements AutoCloseable {
 
   /// Lets other sessions use this much of the memory for waiting messages.
   public void holdElsewhere(int payloadBytes) {
-    var _ = parts.budgets().messages().hold(Message.of("t", new byte[payloadBytes], 0, false), 0);
+    MessageMemory memory = parts.budgets().messages();
+    assertThat(
+            memory.makeRoomFor(memory.hold(Message.of("t", new byte[payloadBytes], 0, false), 0)))
+        .isTrue();
+  }
+
+  public long heldMessageBytes() {
+    loop.onTick();
+    return parts.budgets().ofNode().messageBytes();
+  }
+
+  public Delivery deliveryOf(Message message) {
+    return parts.distributor().delivery().of(message, nowMillis);
   }
 
   public void runTasks() {

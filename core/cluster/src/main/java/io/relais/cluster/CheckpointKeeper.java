@@ -78,8 +78,8 @@ final class CheckpointKeeper implements AutoCloseable {
     bytes = DUE_BYTES;
   }
 
-  /// The tables have got rid of much deleted data, which the checkpoints and the log still contain.
-  /// It takes two new checkpoints to replace both.
+  /// Compaction has removed deleted data from the tables, but the checkpoints and the log still
+  /// contain that data. It takes two new checkpoints to replace both.
   void renewAll() {
     renewals = 2;
   }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /// arrives, so a node that has become quiet would keep that space for good.
 ///
 /// The files are rewritten when they are more than twice as large as their live data, so the work
-/// is less than it took to write the deleted data. What a rewrite does not free is live data that
-/// the estimate lacks, and never causes another one.
+/// is less than it took to write the deleted data. The estimate of the live data is incomplete. So
+/// the bytes that remain after a rewrite count as live, and do not cause another rewrite.
 ///
 /// Owner: the applier.
 final class DeletedData {

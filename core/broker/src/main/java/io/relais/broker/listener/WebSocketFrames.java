@@ -1,11 +1,14 @@
 package io.relais.broker.listener;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Converts between WebSocket frames (RFC 6455) and MQTT, without extensions. Received data is
 /// passed on as it arrives, even if it is only a part of a frame or packet. So large frames need no
@@ -51,6 +54,9 @@ final class WebSocketFrames extends ChannelDuplexHandler {
 
   /// The number of missing bytes of the current outgoing packet.
   private int unwritten;
+
+  /// The payload of a PONG that waits for the end of the current outgoing packet.
+  private byte @Nullable [] delayedPong;
 
   /// With TLS, a header in a buffer of its own would also be a record of its own.
   private final boolean isSecure;
@@ -185,8 +191,9 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     inPayload = false;
     switch (opcode) {
       case PING -> {
-        // If a client sends pings but does not read, it gets no more answers.
-        if (ctx.channel().isWritable()) {
+        if (unwritten > 0) { // only the latest ping needs an answer
+          delayedPong = Arrays.copyOf(control, controlBytes);
+        } else if (ctx.channel().isWritable()) { // a client that does not read gets no answers
           var unused = ctx.writeAndFlush(frame(ctx, PONG, control, controlBytes));
         }
       }
@@ -214,7 +221,11 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     LingeringClose.say(ctx.channel(), ctx.writeAndFlush(closeFrame(ctx, code)));
   }
 
-  private static ByteBuf closeFrame(ChannelHandlerContext ctx, int code) {
+  /// Empty in the middle of an outgoing frame, where the client would take it for payload.
+  private ByteBuf closeFrame(ChannelHandlerContext ctx, int code) {
+    if (unwritten > 0) {
+      return Unpooled.EMPTY_BUFFER;
+    }
     return frame(ctx, CLOSE, new byte[] {(byte) (code >>> 8), (byte) code}, 2);
   }
 
@@ -236,6 +247,10 @@ final class WebSocketFrames extends ChannelDuplexHandler {
         unwritten -= rest.readableBytes();
       }
       var unused = ctx.write(message, promise);
+      if (unwritten == 0 && delayedPong != null) {
+        ctx.write(frame(ctx, PONG, delayedPong, delayedPong.length), ctx.voidPromise());
+        delayedPong = null;
+      }
       return;
     }
     int length = unwritten > 0 ? 0 : packetLength(packets, packets.readerIndex());

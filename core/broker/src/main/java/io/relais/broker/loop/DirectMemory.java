@@ -39,6 +39,7 @@ final class DirectMemory {
   private final MessageMemory messages;
   private final Executor loop;
   private final Set<Reader> readers = new HashSet<>();
+  private long bytesOfLoop;
   private long nowMillis;
   private boolean isCheckScheduled;
 
@@ -55,6 +56,7 @@ final class DirectMemory {
   /// The unsent output of a client has changed its size.
   void onUnsent(Reader reader, long bytesBefore, long bytes) {
     budget.charge(bytes - bytesBefore);
+    bytesOfLoop += bytes - bytesBefore;
     if (bytes == 0) {
       readers.remove(reader);
     } else if (bytesBefore == 0) {
@@ -84,10 +86,14 @@ final class DirectMemory {
             .toList();
     boolean wasFull = budget.isFull();
     for (Idle idle : longestFirst) {
-      if (isNearlyFull() && (wasFull || idle.millis >= STOPPED_MILLIS)
-          || idle.millis >= STALLED_MILLIS
+      // If this loop has less than its part, the other loops must make room.
+      boolean mustShrink = wasFull && bytesOfLoop > budget.bytesMax() / 4 * 3 / messages.loops();
+      boolean blocksOutput = isNearlyFull() && (mustShrink || idle.millis >= STOPPED_MILLIS);
+      boolean blocksPayloads =
+          idle.millis >= STALLED_MILLIS
               && idle.reader.holdsPayload()
-              && messages.isRoomWanted(nowMillis)) {
+              && messages.isRoomWanted(nowMillis);
+      if (blocksOutput || blocksPayloads) {
         idle.reader.crowdOut();
       }
     }

@@ -19,8 +19,10 @@ import java.util.function.BooleanSupplier;
 ///
 /// Owner: the loop.
 public final class MessageMemory {
-  /// How long a wish for room counts as current. Loops repeat it on every tick.
+  /// How long a request for memory counts as current. Loops repeat it on every tick.
   private static final long WANTED_MILLIS = 4 * Loop.TICK_MILLIS;
+
+  private static final byte[] NONE = {};
 
   /// The messages that wait for one session.
   public interface Backlog {
@@ -59,6 +61,8 @@ public final class MessageMemory {
   private final Set<Backlog> backlogs = new HashSet<>();
   private final ArrayDeque<Waiter> waitersFromMemory = new ArrayDeque<>(0);
   private final ArrayDeque<Waiter> waitersFromStore = new ArrayDeque<>(0);
+  private byte[] lastGiven = NONE;
+  private byte[] lastHeld = NONE; // has the same contents
 
   MessageMemory(Share budget, LargePayloads payloads, BacklogEviction eviction, Executor loop) {
     this.budget = budget;
@@ -76,7 +80,7 @@ public final class MessageMemory {
   public Message hold(Message message, long entryBytes) {
     Message held = message;
     if (isLarge(message)) {
-      held = message.withPayload(payloads.hold(message.payload(), false, budget));
+      held = message.withPayload(holdPayload(message.payload(), false));
     }
     budget.charge(entryBytes + (held.addHolder() ? unsharedBytes(held) : 0));
     return held;
@@ -87,6 +91,13 @@ public final class MessageMemory {
     if (isLarge(held)) {
       payloads.release(held.payload(), false, budget);
     }
+  }
+
+  /// Compares a payload only once, however many subscribers get it in a row.
+  private byte[] holdPayload(byte[] payload, boolean isSender) {
+    lastHeld = payloads.hold(payload == lastGiven ? lastHeld : payload, isSender, budget);
+    lastGiven = payload;
+    return lastHeld;
   }
 
   private static boolean isLarge(Message message) {
@@ -133,6 +144,11 @@ public final class MessageMemory {
   /// Whether the loops must stop reading from publishers.
   boolean isEvicting() {
     return eviction.isRunning();
+  }
+
+  /// The number of loops of the node.
+  int loops() {
+    return eviction.loops();
   }
 
   void execute(Runnable task) {
@@ -187,7 +203,7 @@ public final class MessageMemory {
 
   /// @return the array that the caller must send instead, and later pass to [#endSending]
   byte[] beginSending(byte[] payload) {
-    return payloads.hold(payload, true, budget);
+    return holdPayload(payload, true);
   }
 
   void endSending(byte[] held) {
@@ -195,6 +211,8 @@ public final class MessageMemory {
   }
 
   void onTick(long nowMillis) {
+    lastGiven = NONE;
+    lastHeld = NONE;
     resume(waitersFromMemory, Source.MEMORY);
     resume(waitersFromStore, Source.STORE);
     if (!waitersFromMemory.isEmpty() || !waitersFromStore.isEmpty()) {
@@ -212,7 +230,7 @@ public final class MessageMemory {
   /// Resumes only as many sessions as this loop's part of the room suffices for, because each of
   /// the others would read its payload in vain.
   private void resume(ArrayDeque<Waiter> waiters, Source source) {
-    long room = Math.ceilDiv(roomToSend(source), eviction.loops());
+    long room = Math.ceilDiv(roomToSend(source), loops());
     for (int left = waiters.size(); left > 0 && room > 0; left--) {
       Waiter next = waiters.remove();
       if (next.resume.getAsBoolean()) {

@@ -67,7 +67,10 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private boolean heldBack; // isBlocked() returned true although the channel was writable
   private boolean sendsAtOnce; // the array exceeds the budget
   private @Nullable SlicedOutput sliced; // goes ahead of the array; null: there is none
-  private int lastBytes; // that finish() must send after the slices; 0: it has not been called
+
+  /// The length of the packets that [#finish] will send after the slices; 0: it was not called.
+  private int lastBytes;
+
   private long chargedBytes; // of the channel's unsent output
   private boolean isWaiting; // for the channel to drain, or for the loop's next turn
   private long waitingSinceMillis;
@@ -121,7 +124,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private void enlarge(int n) {
     SharedBudget.Share budget = budgets.outputArrays();
     boolean isScarce = budgets.directMemory().isScarce();
-    if (end > 0 && (end + n > (isScarce ? SCARCE_BYTES : ARRAY_MAX) || budget.isFull())) {
+    boolean savesMemory = !holding && (budget.isFull() || isScarce && end + n > SCARCE_BYTES);
+    if (end > 0 && (end + n > ARRAY_MAX || savesMemory)) {
       leave(); // so that what the socket takes does not count as blocked
     }
     if (array.length == 0) {
@@ -145,7 +149,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   /// Called when the [#room] for a whole PUBLISH has been filled. One message can have more
   /// subscribers than there is memory for arrays.
   public void onPublishCopied() {
-    if (sendsAtOnce) {
+    if (sendsAtOnce && !holding) {
       leave();
     }
   }
@@ -455,7 +459,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
         return;
       }
       if (lastBytes > 0 && !closed) {
-        end = lastBytes; // nothing may follow them
+        end = lastBytes; // no packet may follow DISCONNECT
         finish();
       }
     }

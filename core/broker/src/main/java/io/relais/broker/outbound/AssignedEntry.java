@@ -4,8 +4,10 @@ import io.relais.broker.routing.Subscription;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
+import io.relais.storage.Outcome;
 import io.relais.storage.QueueEntry;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// An entry of a shared queue that is assigned to a member. A QoS 1 entry for a transient member
@@ -48,7 +50,14 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     // In this order, so that a crash in between does not lose the messages.
     List<Message> messages = entries.stream().map(one -> one.entry.message()).toList();
     var back = new Command.PutBack(first.member.stored.filter(), messages);
-    first.member.session().loop().lane().submit(back, unused -> {});
+    Consumer<Outcome> stored =
+        outcome -> {
+          if (!first.isNamed() && !outcome.equals(new Outcome.Found(true))) { // its queue has ended
+            messages.forEach(
+                message -> GroupMember.of(first.member).passOnWithoutQueue(message, back.filter()));
+          }
+        };
+    first.member.session().loop().lane().submit(back, stored);
     entries.forEach(one -> one.ticket().acknowledge());
   }
 

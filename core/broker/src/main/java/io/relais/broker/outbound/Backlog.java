@@ -137,7 +137,8 @@ final class Backlog implements MessageMemory.Backlog {
     return bytes;
   }
 
-  /// Gives up first what matters least. Entries of shared queues return to the store.
+  /// Drops the copies for redelivery first, then QoS 0 messages, then the others. Entries of shared
+  /// queues return to the store instead, together with the entries behind them to keep their order.
   @Override
   public void cutTo(long bytesMax) {
     for (Iterator<Waiting> kept = unacknowledged.values().iterator();
@@ -147,14 +148,20 @@ final class Backlog implements MessageMemory.Backlog {
     }
     while (bytes > bytesMax) {
       int qos = isEmpty(0) ? 1 : 0;
-      AssignedEntry given = of(qos).element().given;
-      if (given == null) {
+      if (!returnAssigned(qos)) {
         dropOldest(qos);
-      } else {
-        remove(qos);
-        GroupMember.of(given.member()).returnLater(given);
       }
     }
+  }
+
+  /// @return false if the oldest message is not from a shared queue
+  private boolean returnAssigned(int qos) {
+    int before = size();
+    for (Waiting next; (next = oldest(qos)) != null && next.given != null; ) {
+      remove(qos);
+      GroupMember.of(next.given.member()).returnLater(next.given);
+    }
+    return size() < before;
   }
 
   /// An `ArrayDeque` never shrinks.

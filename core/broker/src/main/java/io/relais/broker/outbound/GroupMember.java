@@ -157,6 +157,7 @@ public final class GroupMember {
 
   private void returnCollected() {
     if (returning != null) {
+      noteLoad();
       returning.values().forEach(AssignedEntry::returnTogether);
       returning = null;
     }

@@ -183,9 +183,9 @@ public final class RetainedSender {
             pages -> {
               if (!session.isOpen()) {
                 answerNow();
-              } else if (isQueued) { // the read only shows how many commands one page has room for
+              } else if (isQueued) { // the read only determines how many filters fit in one page
                 putBack(batch.subList(pages.size(), batch.size()));
-                queue(batch.subList(0, pages.size()));
+                queue(batch.subList(0, pages.size()).stream().filter(Scan::isWanted).toList());
               } else {
                 answerNow();
                 onPages(batch, pages);
@@ -223,6 +223,11 @@ public final class RetainedSender {
   }
 
   private void queue(List<Scan> batch) {
+    if (batch.isEmpty()) { // the client has unsubscribed
+      answerNow();
+      continueWith(List.of());
+      return;
+    }
     List<Scan> unfinished = new ArrayList<>(0);
     for (Scan scan : batch) {
       boolean isLast = scan == batch.getLast();

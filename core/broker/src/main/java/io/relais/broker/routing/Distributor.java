@@ -123,14 +123,14 @@ public final class Distributor implements Loop.HandOffs {
     loop.budgets().ofNode().chargeHandOff(unpostedBytes);
     unpostedBytes = 0;
     synchronized (postingLock) {
+      if (hasUnpostedRetained) {
+        hasUnpostedRetained = false;
+        loop.lane().flush(); // first, so that a subscriber cannot read an older value afterwards
+      }
       for (HandOff handOff : handOffs) {
         if (handOff.post()) {
           posted.add(handOff);
         }
-      }
-      if (hasUnpostedRetained) {
-        hasUnpostedRetained = false;
-        loop.lane().flush();
       }
     }
     for (HandOff handOff; (handOff = posted.poll()) != null; ) {

@@ -59,6 +59,23 @@ class WebSocketFramesTest {
     channel.finishAndReleaseAll();
   }
 
+  @Test
+  void a_pong_waits_for_the_end_of_a_packet_that_is_written_in_slices() {
+    EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
+    byte[] packet = packet(100);
+    channel.writeOutbound(Unpooled.wrappedBuffer(packet, 0, 60));
+    channel.releaseOutbound();
+
+    channel.writeInbound(Unpooled.wrappedBuffer(WebSocketListenerTest.frame(0x89, new byte[] {7})));
+    assertThat(channel.outboundMessages()).isEmpty();
+    channel.writeOutbound(Unpooled.wrappedBuffer(packet, 60, 40));
+
+    assertThat(channel.outboundMessages())
+        .extracting(buffer -> ByteBufUtil.getBytes((ByteBuf) buffer))
+        .containsExactly(Arrays.copyOfRange(packet, 60, 100), new byte[] {(byte) 0x8A, 1, 7});
+    channel.finishAndReleaseAll();
+  }
+
   @ParameterizedTest
   @CsvSource({"2, 2", "125, 2", "126, 4", "65535, 4", "65536, 10"})
   void each_packet_is_one_binary_frame(int bytes, int headerBytes) {

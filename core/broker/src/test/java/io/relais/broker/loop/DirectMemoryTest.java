@@ -10,8 +10,8 @@ class DirectMemoryTest {
   private static final long NOW_MILLIS = 1_000_000;
   private static final int BUDGET_BYTES = 1 << 20;
 
-  private final LoopBudgets budgets =
-      new LoopBudgets(new NodeBudgets(2 * BUDGET_BYTES), Runnable::run);
+  private final NodeBudgets node = new NodeBudgets(2 * BUDGET_BYTES);
+  private final LoopBudgets budgets = new LoopBudgets(node, Runnable::run);
   private final DirectMemory memory = budgets.directMemory();
   private final List<String> crowdedOut = new ArrayList<>();
 
@@ -65,6 +65,16 @@ class DirectMemoryTest {
     add("fast", 30, 0, false);
 
     assertThat(crowdedOut).containsExactly("slowest");
+  }
+
+  @Test
+  void a_loop_does_not_disconnect_its_readers_for_the_memory_of_another_loop() {
+    new LoopBudgets(node, Runnable::run);
+    node.unsent.newShare().charge(BUDGET_BYTES);
+
+    add("healthy", 5, 0, false);
+
+    assertThat(crowdedOut).isEmpty();
   }
 
   @Test

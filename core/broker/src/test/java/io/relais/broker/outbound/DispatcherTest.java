@@ -106,6 +106,31 @@ class DispatcherTest {
     assertThat(member.outbound.waitingMessages()).isEqualTo(256);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {GROUP, NAMED})
+  void entries_that_lose_their_memory_return_to_the_queue_and_stay_in_order(String filter)
+      throws MalformedPacket {
+    node.close();
+    node = new OneLoop(null, 4 << 20, new OneLoop.Options(100, true, 100, 0), false);
+    var member = node.connect("member");
+    member.subscribe(filter, 1);
+    List<String> jobs = IntStream.range(0, 30).mapToObj(i -> "job " + i).toList();
+    jobs.forEach(job -> enqueue(1, job));
+    begin(filter);
+    List<String> received = new ArrayList<>(member.payloads());
+
+    node.holdElsewhere(1 << 20);
+    settle();
+    assertThat(member.outbound.waitingMessages()).isZero();
+    for (int packetId = 1; packetId <= jobs.size(); packetId++) {
+      member.outbound.acks().onPuback(packetId);
+      settle();
+      received.addAll(member.payloads());
+    }
+
+    assertThat(received).isEqualTo(jobs);
+  }
+
   @Test
   void entries_wait_for_the_first_member() throws MalformedPacket {
     enqueue(1, "a");

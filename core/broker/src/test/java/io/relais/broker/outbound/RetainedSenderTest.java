@@ -12,6 +12,7 @@ import io.relais.storage.Outcome;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,12 +33,17 @@ class RetainedSenderTest {
 
   private static void subscribe(OneLoop.Connected client, List<String> filters)
       throws MalformedPacket {
+    client.outbound.retained().begin(subscriptions(filters), _ -> true, () -> {});
+  }
+
+  private static List<StoredSubscription> subscriptions(List<String> filters)
+      throws MalformedPacket {
     List<StoredSubscription> subscriptions = new ArrayList<>();
     for (String filter : filters) {
       subscriptions.add(
           new StoredSubscription(SubscriptionFilter.parse(filter), 1, false, false, 0, 0));
     }
-    client.outbound.retained().begin(subscriptions, _ -> true, () -> {});
+    return subscriptions;
   }
 
   /// Each payload is the name of its topic.
@@ -102,6 +108,22 @@ class RetainedSenderTest {
     assertThat(node.lane.commands())
         .hasSize(501)
         .hasOnlyElementsOfType(Command.QueueRetained.class);
+  }
+
+  @Test
+  void nothing_is_queued_for_filters_that_the_client_has_left_during_the_read()
+      throws MalformedPacket {
+    var client = connect(true, Properties.NONE);
+    var isSubscribed = new AtomicBoolean(true);
+    client
+        .outbound
+        .retained()
+        .begin(subscriptions(retain("a", 2, 1)), _ -> isSubscribed.get(), () -> {});
+
+    isSubscribed.set(false);
+    node.answerRetainedReads();
+
+    assertThat(node.lane.commands()).isEmpty();
   }
 
   @Test
