@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Owner: the applier. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one page.
 final class PageReads {
   /// Small enough that the garbage collector rarely has to copy pages.
-  static final long BYTES_MAX = 2 << 20;
+  static final long BYTES_MAX = 512 << 10;
 
   private final ArrayDeque<Read<?>> deferred = new ArrayDeque<>();
   private final AtomicLong bytes = new AtomicLong();

@@ -176,13 +176,10 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void onInput(ByteBuf in) {
-    loop.inbox().run(); // this input may be the reaction to a message that is still in there
     loop.updateTime();
     int bytes = in.readableBytes();
     loop.counters().add(Counter.BYTES_RECEIVED, bytes);
-    if (!life.isOver()) {
-      reader.read(in);
-    }
+    reader.read(in);
     if (bytes >= LARGE_READ_BYTES) {
       onInputComplete(); // more reads follow in this turn
     }

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /// The tasks that bring messages to a loop. An event loop reads its sockets before it runs its
 /// tasks, so a new PUBLISH would overtake messages that were acknowledged before it was sent. The
-/// loop can run the tasks of its inbox first.
+/// loop can see whether its inbox has such messages.
 ///
 /// Owner: any thread adds tasks, and the loop runs them. Limits: those of the senders.
 public final class Inbox {
@@ -33,6 +33,11 @@ public final class Inbox {
   /// The added tasks run before any task that the caller gives the event loop after this call.
   public void wake() {
     loop.execute(run);
+  }
+
+  /// Whether a message that the loop delivers now would overtake one in the inbox.
+  public boolean hasEarlierMessages() {
+    return size.get() > 0 && !isRunning;
   }
 
   /// Runs the tasks that have arrived so far. The loop must not be in the middle of a delivery.

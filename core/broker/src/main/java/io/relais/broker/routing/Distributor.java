@@ -274,7 +274,7 @@ public final class Distributor implements Loop.HandOffs {
       if (receivers[i] == null) {
         continue;
       }
-      if (i == loop.index() && !delivery.retain() && !handOffs[i].hasMessages()) {
+      if (i == loop.index() && !delivery.retain() && mayDeliverDirectly()) {
         deliver(route, stored);
       } else {
         unpostedBytes += handOffs[i].add(delivery, route, stored, null, loops > 1);
@@ -285,12 +285,18 @@ public final class Distributor implements Loop.HandOffs {
   /// Sends the message to the chosen member of a shared group.
   void distributeToMember(Subscription member, Route route) {
     Loop owner = member.session().loop();
-    HandOff handOff = handOffs[owner.index()];
-    if (owner == loop && !handOff.hasMessages()) {
+    if (owner == loop && (handOffs.length == 1 || mayDeliverDirectly())) {
       deliverToMember(member);
     } else {
-      unpostedBytes += handOff.add(delivery, route, false, member, false);
+      unpostedBytes += handOffs[owner.index()].add(delivery, route, false, member, false);
     }
+  }
+
+  /// If not, a message for this loop's subscribers queues behind the earlier ones in its inbox.
+  /// Emptying the inbox first would cost more, because the acknowledgements of this turn have not
+  /// freed the subscribers' windows yet.
+  private boolean mayDeliverDirectly() {
+    return !handOffs[loop.index()].hasMessages() && !loop.inbox().hasEarlierMessages();
   }
 
   // ---- shared groups

@@ -82,7 +82,7 @@ class MachinesTest {
   static LongStream seeds() {
     Long first = Long.getLong("relais.seed");
     if (first == null) {
-      return LongStream.of(1, 2, 3);
+      return LongStream.of(2, 8, 15, 26, 33);
     }
     Long minutes = Long.getLong("relais.minutes");
     if (minutes == null) {
