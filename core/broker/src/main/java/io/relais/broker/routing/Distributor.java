@@ -45,8 +45,9 @@ public final class Distributor implements Loop.HandOffs {
   private final ArrayDeque<RemoteSubscriber> sentTo = new ArrayDeque<>();
   private Runnable afterFlush = () -> {};
   private final ArrayDeque<HandOff> posted = new ArrayDeque<>();
+  private final Object postingLock = new Object();
   private HandOff[] handOffs = {};
-  private Object postingLock = new Object(); // the first loop's, from the start on
+  private Distributor first = this; // all loops use its lock
   private long unpostedBytes;
   private boolean hasUnpostedRetained;
   private long behind;
@@ -63,7 +64,7 @@ public final class Distributor implements Loop.HandOffs {
   /// Called once, before there are connections.
   public void start(List<Distributor> all) {
     handOffs = all.stream().map(to -> new HandOff(loop, to)).toArray(HandOff[]::new);
-    postingLock = all.getFirst().postingLock;
+    first = all.getFirst();
     loop.start(all.stream().map(Distributor::loop).toList(), this);
   }
 
@@ -122,7 +123,7 @@ public final class Distributor implements Loop.HandOffs {
     }
     loop.budgets().ofNode().chargeHandOff(unpostedBytes);
     unpostedBytes = 0;
-    synchronized (postingLock) {
+    synchronized (first.postingLock) {
       if (hasUnpostedRetained) {
         hasUnpostedRetained = false;
         loop.lane().flush(); // first, so that a subscriber cannot read an older value afterwards

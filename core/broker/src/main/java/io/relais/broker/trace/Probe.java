@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Records the packets of a connection that somebody watches. Other connections have no probe.
 ///
 /// Owner: the connection's loop. Limits: it decodes one packet at a time, and copies as much of the
-/// payload as the watches want. Payloads of 64 KiB and more to the client are not in the outbox, so
-/// they are not copied.
+/// payload as the watches want. Payloads that are written in slices are not in the outbox, so they
+/// are not copied.
 public final class Probe {
   private final Timeline timeline;
   private final String clientId;
