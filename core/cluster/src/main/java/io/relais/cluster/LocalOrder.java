@@ -32,7 +32,7 @@ final class LocalOrder implements Order {
   private final Requests requests;
   private final long incarnation;
   private final DiskSpace space;
-  private final DeletedData deleted;
+  private final SpaceReclaimer reclaimer;
   private final SyncSchedule syncSchedule;
 
   // Used only by the applier.
@@ -47,7 +47,7 @@ final class LocalOrder implements Order {
     this.requests = requests;
     this.syncSchedule = own.syncSchedule;
     this.space = new DiskSpace(own.tables, reserveBytes);
-    this.deleted = new DeletedData(own.tables, state);
+    this.reclaimer = new SpaceReclaimer(own.tables, state);
     this.incarnation = state.incarnation(node) + 1;
     state.beginBatch(own.clock.millis());
     apply(new Command.NodeUp(node, incarnation));
@@ -118,7 +118,7 @@ final class LocalOrder implements Order {
       }
       long now = own.logTimeMillis();
       space.poll(now);
-      deleted.poll(now);
+      reclaimer.poll(now);
       boolean idle = batch.isEmpty() && state.nextDueMillis() > now && !state.hasGarbage();
       if (!idle) {
         apply(batch, now);

@@ -109,7 +109,7 @@ final class ReplicatedOrder implements Order {
   private final @Nullable PeerView peers;
   private final @Nullable KnownMembers members;
   private final AbsentNodes absent;
-  private final DeletedData deleted;
+  private final SpaceReclaimer reclaimer;
   private final ReplicaCheck check;
   private final SlowNodes slow;
   private final Lag lag = new Lag();
@@ -175,7 +175,7 @@ final class ReplicatedOrder implements Order {
     this.peers = peers;
     this.members = members;
     this.space = new DiskSpace(own.tables, reserveBytes);
-    this.deleted = new DeletedData(own.tables, state);
+    this.reclaimer = new SpaceReclaimer(own.tables, state);
     this.check = new ReplicaCheck(node, this::voters, clock);
     this.slow = new SlowNodes(() -> peers == null ? List.of() : peers.present().values());
     this.incarnation = nextIncarnation();
@@ -442,7 +442,7 @@ final class ReplicatedOrder implements Order {
   }
 
   private void keepCheckpoints() {
-    boolean hasShrunk = deleted.poll(own.logTimeMillis());
+    boolean hasShrunk = reclaimer.poll(own.logTimeMillis());
     if (checkpoints != null) {
       if (hasShrunk) {
         checkpoints.renewAll();

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-class DeletedDataTest {
+class SpaceReclaimerTest {
   private static final long MIB = 1 << 20;
 
   private final class Files implements Tables {
@@ -63,12 +63,12 @@ class DeletedDataTest {
   private boolean isRewriting;
   private int rewrites;
   private long nowMillis;
-  private final DeletedData deleted = new DeletedData(new Files(), () -> liveBytes);
+  private final SpaceReclaimer reclaimer = new SpaceReclaimer(new Files(), () -> liveBytes);
 
   private void check(int times) {
     for (int i = 0; i < times; i++) {
-      nowMillis += DeletedData.CHECK_INTERVAL_MILLIS;
-      deleted.poll(nowMillis);
+      nowMillis += SpaceReclaimer.CHECK_INTERVAL_MILLIS;
+      reclaimer.poll(nowMillis);
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// the bytes that remain after a rewrite count as live, and do not cause another rewrite.
 ///
 /// Owner: the applier.
-final class DeletedData {
+final class SpaceReclaimer {
   static final long CHECK_INTERVAL_MILLIS = 20_000;
 
   /// More than a write buffer, which the tables free by themselves.
@@ -31,11 +31,11 @@ final class DeletedData {
   private long liveBytesAtReclaim;
   private long unexplainedBytes;
 
-  DeletedData(Tables tables, State state) {
+  SpaceReclaimer(Tables tables, State state) {
     this(tables, () -> liveBytes(state));
   }
 
-  DeletedData(Tables tables, LongSupplier liveBytes) {
+  SpaceReclaimer(Tables tables, LongSupplier liveBytes) {
     this.tables = tables;
     this.liveBytes = liveBytes;
   }
