@@ -7,10 +7,10 @@ import io.relais.broker.count.TopicMeter;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.loop.NodeCounters;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.SubscriptionTree;
+import io.relais.broker.view.BudgetUsage;
 import io.relais.broker.view.ControlCharacterUse;
 import io.relais.broker.view.HeldBytes;
 import io.relais.broker.view.SlowLimits;
@@ -97,14 +97,15 @@ public final class Measurements {
   }
 
   public HeldBytes heldBytes() {
+    BudgetUsage usage = budgetUsage();
     return new HeldBytes(
-        budgets().strangersBytes(),
-        budgets().unfinishedBytes(),
+        usage.strangers(),
+        usage.senders(),
         loops.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum());
   }
 
-  public NodeBudgets budgets() {
-    return loops.getFirst().budgets().ofNode();
+  public BudgetUsage budgetUsage() {
+    return loops.getFirst().budgets().ofNode().usage();
   }
 
   public int loops() {

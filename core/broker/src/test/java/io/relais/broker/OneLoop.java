@@ -368,7 +368,7 @@ public final class OneLoop implements AutoCloseable {
 
   public long heldMessageBytes() {
     loop.onTick();
-    return parts.budgets().ofNode().messageBytes();
+    return parts.budgets().ofNode().usage().messages();
   }
 
   public Delivery deliveryOf(Message message) {

@@ -424,8 +424,7 @@ final class Requests {
     @Override
     public void readRetained(
         String filter, @Nullable String after, int limit, Consumer<RetainedPage> page) {
-      readPage(
-          false,
+      readRetainedPage(
           state -> state.readRetained(filter, after, limit),
           found -> bytesOf(found.messages()),
           page);
@@ -434,11 +433,16 @@ final class Requests {
     @Override
     public void readRetained(
         List<RetainedQuery> queries, int limit, Consumer<List<RetainedPage>> found) {
-      readPage(
-          false,
+      readRetainedPage(
           state -> state.readRetained(queries, limit),
           all -> all.stream().mapToLong(page -> bytesOf(page.messages())).sum(),
           found);
+    }
+
+    /// Waits for the commands in flight, so that a node that is behind returns no old values.
+    private <T> void readRetainedPage(
+        Function<State, T> question, ToLongFunction<T> size, Consumer<T> answer) {
+      readPage(false, question, size, answer);
     }
 
     private <T> void readPage(

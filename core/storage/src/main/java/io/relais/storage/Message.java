@@ -2,7 +2,8 @@ package io.relais.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /// A message, independent of the MQTT version. Its contents are immutable: do not change its
@@ -13,8 +14,7 @@ public final class Message {
 
   private static final byte[] EMPTY = {};
 
-  private static final AtomicIntegerFieldUpdater<Message> HOLDERS =
-      AtomicIntegerFieldUpdater.newUpdater(Message.class, "holders");
+  private static final VarHandle HOLDERS = holdersHandle();
 
   private final String topic;
   private final byte[] topicBytes;
@@ -135,12 +135,20 @@ public final class Message {
   ///
   /// @return whether it is the first holder
   public boolean addHolder() {
-    return HOLDERS.getAndIncrement(this) == 0;
+    return (int) HOLDERS.getAndAdd(this, 1) == 0;
   }
 
   /// @return whether it was the last holder
   public boolean removeHolder() {
-    return HOLDERS.decrementAndGet(this) == 0;
+    return (int) HOLDERS.getAndAdd(this, -1) == 1;
+  }
+
+  private static VarHandle holdersHandle() {
+    try {
+      return MethodHandles.lookup().findVarHandle(Message.class, "holders", int.class);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Message has lost its field holders", e);
+    }
   }
 
   @Override

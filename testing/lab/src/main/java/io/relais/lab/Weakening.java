@@ -45,8 +45,8 @@ public enum Weakening {
       "partition",
       new Edit(
           "cluster/Requests",
-          "read(state -> state.readRetained(filter, after, limit), page);",
-          "gathered.add(new Read<>(this, true, state -> state.readRetained(filter, after, limit), page));")),
+          "readPage(false, question, size, answer);",
+          "readPage(true, question, size, answer);")),
 
   /// The clients of a dead node count as having said goodbye.
   NO_ORPHAN_WILLS(

@@ -9,7 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.relais.broker.Administration;
 import io.relais.broker.count.Counter;
-import io.relais.broker.loop.NodeBudgets;
+import io.relais.broker.view.BudgetUsage;
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.Replication;
 import io.relais.cluster.Store;
@@ -97,11 +97,11 @@ public final class Metrics {
         "When a scrub last found all table files intact; 0 if none has since startup",
         health,
         h -> (double) TimeUnit.MILLISECONDS.toSeconds(h.cleanScrubMillis()));
-    held("strangers", broker, NodeBudgets::strangersBytes);
-    held("senders", broker, NodeBudgets::unfinishedBytes);
-    held("messages", broker, NodeBudgets::messageBytes);
-    held("windows", broker, NodeBudgets::windowBytes);
-    held("output", broker, NodeBudgets::outputBytes);
+    held("strangers", broker, BudgetUsage::strangers);
+    held("senders", broker, BudgetUsage::senders);
+    held("messages", broker, BudgetUsage::messages);
+    held("windows", broker, BudgetUsage::windows);
+    held("output", broker, BudgetUsage::output);
     FunctionCounter.builder("relais.store.syncs", broker.store().syncs(), syncs -> syncs.count())
         .description("Batches that the store wrote and synced")
         .register(registry);
@@ -198,8 +198,9 @@ public final class Metrics {
     }
   }
 
-  private void held(String by, Administration broker, ToDoubleFunction<NodeBudgets> bytes) {
-    Gauge.builder("relais.held.bytes", broker, b -> bytes.applyAsDouble(b.measurements().budgets()))
+  private void held(String by, Administration broker, ToDoubleFunction<BudgetUsage> bytes) {
+    Gauge.builder(
+            "relais.held.bytes", broker, b -> bytes.applyAsDouble(b.measurements().budgetUsage()))
         .description(
             "Memory used by clients that have not logged in yet (strangers), incomplete packets (senders), messages that wait in memory, in-flight windows, and unsent output")
         .tags("by", by)

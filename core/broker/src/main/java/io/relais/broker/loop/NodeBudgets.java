@@ -3,6 +3,7 @@ package io.relais.broker.loop;
 import io.netty.util.internal.PlatformDependent;
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.access.HeldMemory;
+import io.relais.broker.view.BudgetUsage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// How much memory all clients of a node may use together, whatever the number of loops. Each loop
@@ -59,28 +60,12 @@ public final class NodeBudgets {
     return handOffBytes.get() + unchargedBytes > handOffBytesMax;
   }
 
-  /// For clients that have not logged in.
-  public long strangersBytes() {
-    return strangers.usedBytes();
-  }
-
-  /// For incomplete packets.
-  public long unfinishedBytes() {
-    return unfinished.usedBytes();
-  }
-
-  /// For messages that wait in memory, or are being written in slices.
-  public long messageBytes() {
-    return messages.usedBytes();
-  }
-
-  /// For tracking messages in flight.
-  public long windowBytes() {
-    return windows.usedBytes();
-  }
-
-  /// For packets that sockets have not accepted yet.
-  public long outputBytes() {
-    return outputArrays.usedBytes() + unsent.usedBytes();
+  public BudgetUsage usage() {
+    return new BudgetUsage(
+        strangers.usedBytes(),
+        unfinished.usedBytes(),
+        messages.usedBytes(),
+        windows.usedBytes(),
+        outputArrays.usedBytes() + unsent.usedBytes());
   }
 }

@@ -22,7 +22,7 @@ class MessageMemoryTest {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final List<LoopBudgets> loops = new ArrayList<>();
 
-  private final class Session implements MessageMemory.Backlog {
+  private static final class Session implements MessageMemory.Backlog {
     final MessageMemory memory;
     final ArrayDeque<Message> waiting = new ArrayDeque<>();
     int dropped;
@@ -73,7 +73,7 @@ class MessageMemoryTest {
 
   private long usedAfterTick() {
     loops.forEach(loop -> loop.onTick(1_000_000));
-    return node.messageBytes();
+    return node.usage().messages();
   }
 
   private static byte[] payload(int bytes, int content) {

@@ -249,7 +249,7 @@ final class Run implements AutoCloseable {
       lacking = publishedForReaders.get() - received();
     } else {
       lacking =
-          published.get()
+          (long) published.get()
               - subscribers.stream()
                   .filter(subscriber -> !subscriber.isStalled())
                   .mapToInt(Subscriber::received)
