@@ -289,8 +289,12 @@ final class Run implements AutoCloseable {
     MqttSocket receiver = client(node, topic + "/receiver").subscribe(topic, 1);
     MqttSocket sender = client(node, topic + "/sender");
     for (int i = 0; !isOver; i++) {
-      sender.publish(topic, "message " + i, 1);
-      assertThat(MqttSocket.text(receiver.receive())).isEqualTo("message " + i);
+      sender.publish(topic, "" + i, 1);
+      int received;
+      do { // QoS 1 may repeat a message
+        received = Integer.parseInt(MqttSocket.text(receiver.receive()));
+      } while (received < i);
+      assertThat(received).isEqualTo(i);
       node.api().get("/health/live").is(200);
       LockSupport.parkNanos(POLL.toNanos());
     }

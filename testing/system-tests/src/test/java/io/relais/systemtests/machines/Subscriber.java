@@ -186,6 +186,15 @@ final class Subscriber {
   }
 
   private void onMessage(int message, int qos) {
+    assertThat(qos).as("QoS").isEqualTo(workload.messages().qos());
+    boolean isNew;
+    synchronized (messages) {
+      isNew = !messages.get(message);
+      messages.set(message);
+    }
+    if (!isNew && qos == 1) { // at least once
+      return;
+    }
     boolean isOrdered =
         workload.kind() != Workload.Kind.RETAINED && workload.kind() != Workload.Kind.SHARED;
     int publisher = message % lastByPublisher.length;
@@ -195,13 +204,7 @@ final class Subscriber {
               .formatted(message, lastByPublisher[publisher]));
     }
     lastByPublisher[publisher] = message;
-    assertThat(qos).as("QoS").isEqualTo(workload.messages().qos());
-    synchronized (messages) {
-      if (!messages.get(message)) {
-        messages.set(message);
-        received.incrementAndGet();
-      }
-    }
+    received.addAndGet(isNew ? 1 : 0);
   }
 
   private void acknowledge(PacketType type, int packetId) throws IOException {
