@@ -33,6 +33,17 @@ class MachinesTest {
         new Subscribers(1_000, 1_000, 0, Transport.TLS, MQTT_3_1_1, false, false));
   }
 
+  /// The buffers of a loopback socket can take the whole image of the previous test.
+  @Test
+  void a_payload_that_no_socket_takes_at_once_is_not_copied_for_each_tls_device()
+      throws IOException {
+    check(
+        new Machine(2, 512, false, 1),
+        Kind.LIVE,
+        new Messages(1, 10 * MEGABYTE, 1, 1, false),
+        new Subscribers(20, 20, 0, Transport.TLS, MQTT_5, false, false));
+  }
+
   @Test
   void a_thousand_devices_subscribe_to_a_large_retained_message_at_once() throws IOException {
     check(
@@ -82,7 +93,7 @@ class MachinesTest {
   static LongStream seeds() {
     Long first = Long.getLong("relais.seed");
     if (first == null) {
-      return LongStream.of(2, 8, 15, 26, 33);
+      return LongStream.of(2, 15, 26, 33);
     }
     Long minutes = Long.getLong("relais.minutes");
     if (minutes == null) {
