@@ -1,30 +1,22 @@
 package io.relais.broker.loop;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.unix.Socket;
-import io.netty.channel.unix.UnixChannel;
 import io.relais.broker.count.Counter;
 import io.relais.broker.listener.Sockets;
-import io.relais.broker.listener.TlsWriter;
 import io.relais.broker.trace.Probe;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketEncoder;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.ProtocolVersion;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Collects what is sent to a client, and writes it at the end of the loop's turn. On Linux, plain
-/// TCP connections write directly to the socket. Everything else goes through the Netty channel:
-/// TLS, WebSocket, and what the socket does not accept at once.
+/// Collects what is sent to a client, and passes it to the [ChannelOutput] at the end of the loop's
+/// turn.
 ///
 /// A large payload is not copied here. It is written in slices from an array that all subscribers
 /// share, as the socket accepts them. Later packets wait until the last slice has left.
@@ -55,7 +47,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private final BufferPool buffers;
   private final LoopBudgets budgets;
   private final Channel channel;
-  private final @Nullable TlsWriter tls;
+  private final ChannelOutput wire;
   private byte[] array = NONE;
   private int end;
   private int usual; // size of the last write, and initial size of the next array
@@ -63,7 +55,6 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private boolean marked;
   private boolean closed;
   private boolean holding;
-  private long passedOnBytes; // to the channel
   private boolean heldBack; // isBlocked() returned true although the channel was writable
   private boolean sendsAtOnce; // the array exceeds the budget
   private @Nullable SlicedOutput sliced; // goes ahead of the array; null: there is none
@@ -74,9 +65,6 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private long chargedBytes; // of the channel's unsent output
   private boolean isWaiting; // for the channel to drain, or for the loop's next turn
   private long waitingSinceMillis;
-  private boolean unflushed; // something was written to the channel
-  private @Nullable Socket socket; // of a channel without TLS or WebSocket
-  private boolean knowsSocket;
   private @Nullable Probe probe; // of a connection that is watched
 
   public Outbox(Loop loop, BufferPool buffers, Channel channel) {
@@ -84,7 +72,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     this.buffers = buffers;
     this.budgets = loop.budgets();
     this.channel = channel;
-    this.tls = TlsWriter.takeOver(channel, this::allocate);
+    this.wire = new ChannelOutput(channel, buffers, this);
   }
 
   /// @param by receives all outgoing packets from now on; null stops tracing
@@ -171,28 +159,9 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     loop.counters().add(Counter.BYTES_SENT, after - at);
   }
 
-  /// Allocates direct memory.
-  ///
-  /// @return null if there is not enough. Then the connection ends
-  private @Nullable ByteBuf allocate(int bytes) {
-    try {
-      return channel.alloc().directBuffer(bytes);
-    } catch (OutOfMemoryError e) { // direct memory only: heap exhaustion exits the process
-      LOG.debug("{} is closed: {}", channel, e.getMessage());
-      crowdOut();
-      return null;
-    }
-  }
-
-  /// The number of bytes in the channel that the client has not accepted yet.
-  private long unsentBytes() {
-    ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-    return pending == null ? 0 : pending.totalPendingWriteBytes();
-  }
-
   /// The number of bytes that the client has accepted through the channel.
   public long takenBytes() {
-    return passedOnBytes - unsentBytes();
+    return wire.takenBytes();
   }
 
   @Override
@@ -238,11 +207,11 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   ///
   /// @return the number of accepted bytes. The caller must pass the rest to [#sendInSlices]
   public int sendStraight(byte[] from, int start, int length) {
-    if (closed || sliced != null || socket() == null) {
+    if (closed || sliced != null || !wire.hasPlainSocket()) {
       return 0;
     }
     leave();
-    return straight(from, start, length);
+    return wire.writeToSocket(from, start, length);
   }
 
   /// Sends a payload after the collected packets, which end with its header.
@@ -258,7 +227,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
       return;
     }
     if (end > 0 && !closed) {
-      passOn(array, 0, end);
+      wire.writePackets(array, 0, end);
       release();
     }
     if (!closed) {
@@ -289,41 +258,29 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   /// @return the number of bytes that the socket or the channel has got
   private int writeSlice(SlicedOutput output) {
     if (!output.isAtPayload()) {
-      passOn(output.array(), 0, output.remaining());
+      wire.writePackets(output.array(), 0, output.remaining());
       return output.remaining();
     }
-    int offered = Math.min(output.remaining(), SLICES_BYTES_MAX);
-    int taken = straight(output.array(), output.position(), offered);
-    passedOnBytes += taken;
-    if (taken == offered) {
-      return taken;
-    }
-    // A plain socket is full now. Its slice only makes the channel report when there is room again.
-    boolean isSmall = socket() != null || budgets.directMemory().isScarce();
-    int bytes = Math.min(offered - taken, isSmall ? SCARCE_BYTES : SLICE_BYTES);
-    ByteBuf slice = allocate(bytes);
-    if (slice != null) {
-      passedOnBytes += bytes;
-      slice.writeBytes(output.array(), output.position() + taken, bytes);
-      channel.write(slice, channel.voidPromise());
-      unflushed = true;
-    }
-    return taken + bytes;
+    // If a plain socket is full, its slice only makes the channel report when there is room again.
+    boolean isSmall = wire.hasPlainSocket() || budgets.directMemory().isScarce();
+    return wire.writePayload(
+        output.array(),
+        output.position(),
+        Math.min(output.remaining(), SLICES_BYTES_MAX),
+        isSmall ? SCARCE_BYTES : SLICE_BYTES);
   }
 
   // ---- output that the socket does not accept at once
 
   private void flushChannel() {
-    if (unflushed) {
-      unflushed = false;
-      channel.flush();
+    if (wire.flush()) {
       watchUnsent();
     }
   }
 
   /// Charges what the channel still has, and arranges to continue when that has left.
   private void watchUnsent() {
-    charge(closed ? 0 : unsentBytes());
+    charge(closed ? 0 : wire.unsentBytes());
     if (chargedBytes > 0 && !isWaiting) {
       isWaiting = true;
       waitingSinceMillis = loop.nowMillis();
@@ -360,31 +317,6 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
       }
     } catch (RuntimeException e) { // a scheduled task would swallow the exception
       cutBecauseOf(e);
-    }
-  }
-
-  /// @return the number of bytes that the socket accepted; all of them if it is broken
-  private int straight(byte[] from, int start, int length) {
-    Socket direct = socket();
-    if (direct == null) {
-      return 0;
-    }
-    ByteBuf output = buffers.output();
-    int sent = 0;
-    try {
-      while (sent < length && !hasPending()) {
-        int some = Math.min(length - sent, BufferPool.OUTPUT_BYTES);
-        output.setBytes(0, from, start + sent, some);
-        int taken = direct.sendAddress(output.memoryAddress(), 0, some);
-        sent += taken;
-        if (taken < some) {
-          break;
-        }
-      }
-      return sent;
-    } catch (IOException e) {
-      channel.close(); // as the channel does itself when it cannot write
-      return length;
     }
   }
 
@@ -426,7 +358,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   }
 
   private boolean hasUnsent() {
-    return sliced != null || unsentBytes() > 0;
+    return sliced != null || wire.unsentBytes() > 0;
   }
 
   /// Sends nothing at the end of a turn until [#resume]. A full array is still sent.
@@ -477,32 +409,11 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   }
 
   private void send() {
-    int sent = straight(array, 0, end);
+    int sent = wire.writeToSocket(array, 0, end);
     if (sent < end) {
-      passOn(array, sent, end);
+      wire.writePackets(array, sent, end);
     }
     release();
-  }
-
-  /// The socket, if we can write to it directly. This is decided at the first write, because
-  /// handlers of the handshake may still be there earlier.
-  private @Nullable Socket socket() {
-    if (!knowsSocket) {
-      knowsSocket = true;
-      if (channel instanceof UnixChannel unix
-          && unix.fd() instanceof Socket direct
-          && channel.pipeline().first() == channel.pipeline().last()) {
-        socket = direct;
-      }
-    }
-    return socket;
-  }
-
-  /// Whether the channel has waiting data or is closed. After it closes, its file descriptor may
-  /// already belong to another client.
-  private boolean hasPending() {
-    ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-    return pending == null || pending.totalPendingWriteBytes() > 0;
   }
 
   /// Sends everything and closes our side of the connection. The caller closes the rest.
@@ -514,25 +425,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     }
     if (end > 0 && !closed) {
       show();
-      ByteBuf last = allocate(end);
-      if (last == null) {
-        return;
-      }
-      passedOnBytes += end;
-      last.writeBytes(array, 0, end);
-      channel
-          .writeAndFlush(writeAllButLastRecord(last, array))
-          .addListener(
-              (ChannelFutureListener)
-                  done -> {
-                    if (done.channel() instanceof io.netty.channel.socket.DuplexChannel duplex
-                        && !duplex.isInputShutdown()
-                        && done.channel().pipeline().first() == done.channel().pipeline().last()) {
-                      duplex.shutdownOutput();
-                    } else {
-                      done.channel().close();
-                    }
-                  });
+      wire.writeLastPackets(array, end);
       end = 0;
     } else {
       channel.flush();
@@ -550,27 +443,6 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
       sliced.discard();
       sliced = null;
     }
-  }
-
-  private void passOn(byte[] packets, int from, int to) {
-    ByteBuf buffer = allocate(to - from);
-    if (buffer == null) {
-      return;
-    }
-    passedOnBytes += to - from;
-    buffer.writeBytes(packets, from, to - from);
-    channel.write(writeAllButLastRecord(buffer, packets), channel.voidPromise());
-    unflushed = true;
-  }
-
-  /// With TLS, splits a copy of a whole array into records.
-  ///
-  /// @return the same buffer, with what the caller must still write
-  private ByteBuf writeAllButLastRecord(ByteBuf copy, byte[] packets) {
-    if (tls != null) {
-      tls.writeAllButLast(copy, packets, !unflushed);
-    }
-    return copy;
   }
 
   private void release() {

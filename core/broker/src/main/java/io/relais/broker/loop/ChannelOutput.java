@@ -1,0 +1,189 @@
+package io.relais.broker.loop;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import io.relais.broker.listener.TlsWriter;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes the bytes of an [Outbox]. On Linux, plain connections write directly to the socket.
+/// Everything else is copied to direct memory and goes through the Netty channel: TLS, WebSocket,
+/// and what the socket does not accept at once.
+///
+/// Owner: the connection's loop.
+final class ChannelOutput {
+  private static final Logger LOG = LoggerFactory.getLogger(ChannelOutput.class);
+
+  private final Channel channel;
+  private final BufferPool buffers;
+  private final DirectMemory.Reader client;
+  private final @Nullable TlsWriter tls;
+  private long passedOnBytes;
+  private boolean unflushed; // something was written to the channel
+  private @Nullable Socket socket; // of a channel without TLS or WebSocket
+  private boolean knowsSocket;
+
+  /// @param client is crowded out if there is no direct memory for its output
+  ChannelOutput(Channel channel, BufferPool buffers, DirectMemory.Reader client) {
+    this.channel = channel;
+    this.buffers = buffers;
+    this.client = client;
+    this.tls = TlsWriter.takeOver(channel, this::allocate);
+  }
+
+  /// The number of bytes in the channel that the client has not accepted yet.
+  long unsentBytes() {
+    ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
+    return pending == null ? 0 : pending.totalPendingWriteBytes();
+  }
+
+  /// The number of bytes that the client has accepted through the channel or in slices.
+  long takenBytes() {
+    return passedOnBytes - unsentBytes();
+  }
+
+  /// Whether [#writeToSocket] can accept anything.
+  boolean hasPlainSocket() {
+    return socket() != null;
+  }
+
+  /// Writes as much as the socket accepts at once.
+  ///
+  /// @return the number of accepted bytes; all of them if the socket is broken
+  int writeToSocket(byte[] from, int start, int length) {
+    Socket direct = socket();
+    if (direct == null) {
+      return 0;
+    }
+    ByteBuf output = buffers.output();
+    int sent = 0;
+    try {
+      while (sent < length && !hasPending()) {
+        int some = Math.min(length - sent, BufferPool.OUTPUT_BYTES);
+        output.setBytes(0, from, start + sent, some);
+        int taken = direct.sendAddress(output.memoryAddress(), 0, some);
+        sent += taken;
+        if (taken < some) {
+          break;
+        }
+      }
+      return sent;
+    } catch (IOException e) {
+      channel.close(); // as the channel does itself when it cannot write
+      return length;
+    }
+  }
+
+  /// Writes a part of a payload: as much as the socket accepts at once, and then one slice through
+  /// the channel.
+  ///
+  /// @return the number of written bytes
+  int writePayload(byte[] payload, int start, int length, int sliceBytes) {
+    int taken = writeToSocket(payload, start, length);
+    passedOnBytes += taken;
+    int bytes = Math.min(length - taken, sliceBytes);
+    ByteBuf slice = bytes == 0 ? null : copy(payload, start + taken, bytes);
+    if (slice != null) {
+      channel.write(slice, channel.voidPromise());
+      unflushed = true;
+    }
+    return taken + bytes;
+  }
+
+  /// Writes packets through the channel.
+  void writePackets(byte[] packets, int from, int to) {
+    ByteBuf copy = copy(packets, from, to - from);
+    if (copy != null) {
+      channel.write(writeAllButLastRecord(copy, packets), channel.voidPromise());
+      unflushed = true;
+    }
+  }
+
+  /// Writes the last packets, and then closes our side of the connection.
+  void writeLastPackets(byte[] packets, int length) {
+    ByteBuf copy = copy(packets, 0, length);
+    if (copy != null) {
+      channel
+          .writeAndFlush(writeAllButLastRecord(copy, packets))
+          .addListener((ChannelFutureListener) unused -> shutDown());
+    }
+  }
+
+  private void shutDown() {
+    if (channel instanceof DuplexChannel duplex && !duplex.isInputShutdown() && isPlain()) {
+      duplex.shutdownOutput();
+    } else {
+      channel.close();
+    }
+  }
+
+  /// @return whether anything was written to the channel since the last call
+  boolean flush() {
+    if (!unflushed) {
+      return false;
+    }
+    unflushed = false;
+    channel.flush();
+    return true;
+  }
+
+  private @Nullable ByteBuf copy(byte[] from, int start, int length) {
+    ByteBuf buffer = allocate(length);
+    if (buffer != null) {
+      passedOnBytes += length;
+      buffer.writeBytes(from, start, length);
+    }
+    return buffer;
+  }
+
+  /// @return null if there is not enough direct memory. Then the connection ends
+  private @Nullable ByteBuf allocate(int bytes) {
+    try {
+      return channel.alloc().directBuffer(bytes);
+    } catch (OutOfMemoryError e) { // direct memory only: heap exhaustion exits the process
+      LOG.debug("{} is closed: {}", channel, e.getMessage());
+      client.crowdOut();
+      return null;
+    }
+  }
+
+  /// With TLS, splits a copy of a whole array into records.
+  ///
+  /// @return the same buffer, with what the caller must still write
+  private ByteBuf writeAllButLastRecord(ByteBuf copy, byte[] packets) {
+    if (tls != null) {
+      tls.writeAllButLast(copy, packets, !unflushed);
+    }
+    return copy;
+  }
+
+  /// The socket, if we can write to it directly. This is decided at the first write, because
+  /// handlers of the handshake may still be there earlier.
+  private @Nullable Socket socket() {
+    if (!knowsSocket) {
+      knowsSocket = true;
+      if (channel instanceof UnixChannel unix && unix.fd() instanceof Socket direct && isPlain()) {
+        socket = direct;
+      }
+    }
+    return socket;
+  }
+
+  private boolean isPlain() {
+    return channel.pipeline().first() == channel.pipeline().last();
+  }
+
+  /// Whether the channel has waiting data or is closed. After it closes, its file descriptor may
+  /// already belong to another client.
+  private boolean hasPending() {
+    ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
+    return pending == null || pending.totalPendingWriteBytes() > 0;
+  }
+}
