@@ -8,6 +8,7 @@ import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.forwarding.UnconfirmedMessages;
 import io.relais.broker.loop.LoopBackpressure;
+import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.routing.SubscriptionTree;
 import io.relais.broker.session.Session;
@@ -30,10 +31,8 @@ import java.util.function.Predicate;
 /// with one task for each loop and batch. Loops also get wills, delayed messages, and messages from
 /// other nodes, and publish them.
 ///
-/// Owner: the applier's thread. Limits: about [#HELD_BYTES_MAX] wait for a flush.
+/// Owner: the applier's thread. Limits: about [NodeBudgets#transitBytesMax] wait for a flush.
 final class NodeEffects implements Effects {
-  private static final long HELD_BYTES_MAX = 32 << 20;
-
   /// The new queue entries for the sessions of one loop.
   private static final class Wakes implements Runnable {
     private static final int ENTRY_BYTES = 64;
@@ -76,7 +75,8 @@ final class NodeEffects implements Effects {
   private final RemoteNodes remote;
   private final Wakes[] wakes;
 
-  private final LoopBackpressure inflow = new LoopBackpressure();
+  private final LoopBackpressure inflow;
+  private final long heldBytesMax;
   private final AppliedMessages published;
   private String sender = ""; // of the current entry
 
@@ -97,6 +97,9 @@ final class NodeEffects implements Effects {
       Drops drops,
       LongSupplier logTimeMillis) {
     this.loops = loops;
+    NodeBudgets budgets = loops.getFirst().budgets().ofNode();
+    this.inflow = new LoopBackpressure(budgets);
+    this.heldBytesMax = budgets.transitBytesMax();
     this.published = new AppliedMessages(loops.getFirst().distributor(), inflow);
     this.tree = tree;
     this.remote = remote;
@@ -235,7 +238,7 @@ final class NodeEffects implements Effects {
 
   @Override
   public boolean isFull() {
-    return heldBytes > HELD_BYTES_MAX;
+    return heldBytes > heldBytesMax;
   }
 
   @Override

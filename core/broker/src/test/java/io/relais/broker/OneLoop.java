@@ -201,7 +201,8 @@ public final class OneLoop implements AutoCloseable {
             distributors,
             new LocalClients(loop, sessionRegistry, store),
             new Rates(RateSettings.OFF, 1, 100, false));
-    applied = new AppliedMessages(parts.distributor(), new LoopBackpressure());
+    applied =
+        new AppliedMessages(parts.distributor(), new LoopBackpressure(loop.budgets().ofNode()));
     parts.distributor().start(distributors);
     dispatchers.start(remote);
   }

@@ -25,7 +25,7 @@ final class PeerMessageReceiver {
   private final List<DirectForwarder> forwarders; // by loop
   private final Barrier barrier;
   private final Bus bus;
-  private final LoopBackpressure inflow = new LoopBackpressure();
+  private final LoopBackpressure inflow;
 
   PeerMessageReceiver(
       List<Distributor> distributors, List<DirectForwarder> forwarders, Barrier barrier, Bus bus) {
@@ -33,6 +33,7 @@ final class PeerMessageReceiver {
     this.forwarders = forwarders;
     this.barrier = barrier;
     this.bus = bus;
+    this.inflow = new LoopBackpressure(distributors.getFirst().loop().budgets().ofNode());
   }
 
   /// Blocks a link for up to one second, until the log's messages up to `position` are delivered.

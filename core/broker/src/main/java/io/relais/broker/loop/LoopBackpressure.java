@@ -6,18 +6,23 @@ import java.util.concurrent.TimeUnit;
 /// Applies backpressure to messages that the applier or other nodes pass to the loops. These
 /// producers cannot be paused like a socket, so their threads block here.
 ///
-/// Owner: any thread except a loop. Limits: [#KIB_MAX].
+/// Owner: any thread except a loop. Limits: [NodeBudgets#transitBytesMax].
 public final class LoopBackpressure {
-  private static final int KIB_MAX = 32 * 1024;
   private static final long CHECK_INTERVAL_MILLIS = 2;
 
-  private final Semaphore room = new Semaphore(KIB_MAX);
+  private final int kibMax;
+  private final Semaphore room;
+
+  public LoopBackpressure(NodeBudgets budgets) {
+    kibMax = (int) (budgets.transitBytesMax() / 1024);
+    room = new Semaphore(kibMax);
+  }
 
   /// Waits until there is room, and passes a task to a loop.
   ///
   /// @param bytes the size of the messages that the task delivers
   public void execute(Loop loop, long bytes, Runnable task) {
-    int size = (int) Math.min(KIB_MAX, bytes / 1024 + 1);
+    int size = (int) Math.min(kibMax, bytes / 1024 + 1);
     room.acquireUninterruptibly(size);
     loop.inbox()
         .add(

@@ -17,7 +17,9 @@ public final class NodeBudgets {
   private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
 
   /// More would only add latency.
-  private static final long HAND_OFF_BYTES_MAX = 32 << 20;
+  private static final long TRANSIT_BYTES_MAX = 32 << 20;
+
+  private static final long TRANSIT_BYTES_MIN = 1 << 20;
 
   final HeldMemory.Budget strangers;
   final HeldMemory.Budget unfinished;
@@ -32,7 +34,7 @@ public final class NodeBudgets {
   final LargePayloads payloads = new LargePayloads();
   final BacklogEviction eviction = new BacklogEviction();
 
-  private final long handOffBytesMax;
+  private final long transitBytesMax;
   private final AtomicLong handOffBytes = new AtomicLong();
 
   /// @param heapBytes the broker's part of the heap. It also limits direct memory
@@ -47,7 +49,12 @@ public final class NodeBudgets {
     outputArrays = new SharedBudget(heapBytes / 16);
     spareArrays = new SharedBudget(heapBytes / 32);
     unsent = new SharedBudget(Math.min(heapBytes, PlatformDependent.maxDirectMemory()) / 2);
-    handOffBytesMax = Math.min(heapBytes / 16, HAND_OFF_BYTES_MAX);
+    transitBytesMax = Math.clamp(heapBytes / 16, TRANSIT_BYTES_MIN, TRANSIT_BYTES_MAX);
+  }
+
+  /// The limit for messages in flight, on each path between the threads of a node.
+  public long transitBytesMax() {
+    return transitBytesMax;
   }
 
   /// @param bytes of messages that go from one loop to another; negative when they have arrived
@@ -57,7 +64,7 @@ public final class NodeBudgets {
 
   /// @param unchargedBytes what the calling loop has collected in this turn
   public boolean areHandOffsFull(long unchargedBytes) {
-    return handOffBytes.get() + unchargedBytes > handOffBytesMax;
+    return handOffBytes.get() + unchargedBytes > transitBytesMax;
   }
 
   public BudgetUsage usage() {

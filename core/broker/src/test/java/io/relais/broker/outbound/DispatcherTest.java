@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.broker.OneLoop;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.LoopBackpressure;
+import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.Properties;
@@ -316,7 +317,7 @@ class DispatcherTest {
   private void offer(long sequence, String payload) throws MalformedPacket {
     node.dispatchers.offered(
         SubscriptionFilter.parse(NAMED), OneLoop.entry(sequence, OneLoop.message(payload, 1, 0)));
-    node.dispatchers.flush(new LoopBackpressure());
+    node.dispatchers.flush(new LoopBackpressure(new NodeBudgets(1 << 30)));
     node.runTasks();
   }
 

@@ -140,7 +140,7 @@ class LoopTest {
 
   @Test
   void the_applier_waits_while_a_loop_is_far_behind() throws InterruptedException {
-    var inflow = new LoopBackpressure();
+    var inflow = new LoopBackpressure(budgets);
     var busy = new CompletableFuture<Boolean>();
     var thread = new DefaultEventLoop();
     Loop slow = loop(0, thread);
