@@ -174,28 +174,20 @@ public final class Messages {
       Message message,
       ChosenMembers chosen,
       CompletableFuture<AckLevel> sent) {
-    Loop loop = distributor.loop();
-    boolean shared = store.isShared();
     var append =
         new Command.Append(
             message, null, 0, 0, chosen.served(store.node()), System.currentTimeMillis());
     Consumer<Outcome> answer =
         outcome -> {
           if (outcome instanceof Outcome.Appended stored) {
-            if (!shared) {
-              distributor.publishStored(message, chosen);
-            }
             distributor.chooseWhereQueueEnded(message, chosen, stored);
             sent.complete(AckLevel.of(store));
           } else if (outcome instanceof Outcome.Refused refused) {
             sent.completeExceptionally(new Administration.Refused(refused.reason(), refused.why()));
           }
         };
-    if (shared) {
-      applied.append(loop, append, null, to -> to.publishStored(message, chosen), answer, () -> {});
-    } else {
-      loop.lane().submit(append, answer);
-    }
+    applied.appendAndDeliver(
+        distributor.loop(), append, null, to -> to.publishStored(message, chosen), answer);
   }
 
   /// Publishes an event of the broker itself at QoS 0, if events are on.

@@ -1,8 +1,10 @@
 package io.relais.broker.forwarding;
 
+import io.relais.broker.loop.Inbox;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.Distributor;
+import io.relais.broker.routing.EarlyRetained;
 import io.relais.cluster.Lane;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /// stored QoS 2 messages, and in a cluster everything that goes through the log. The first loop
 /// routes all of them, so subscribers on all nodes get them in the order of the log.
 ///
-/// Owner: the applier. Any loop may call [#append]. Limits: those of [LoopBackpressure].
+/// Owner: the applier. Any loop may call the methods that append. Limits: those of
+/// [LoopBackpressure].
 public final class AppliedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
 
@@ -28,6 +32,8 @@ public final class AppliedMessages {
   private final LoopBackpressure inflow;
   private List<Consumer<Distributor>> sends = new ArrayList<>();
   private Map<Loop, List<Runnable>> afterwards = new HashMap<>();
+  private List<EarlyRetained.Applied> retained = new ArrayList<>();
+  private final AtomicInteger lateRetained = new AtomicInteger(); // applied, but not delivered
   private long bytes;
 
   /// @param distributor the first loop's distributor
@@ -73,6 +79,60 @@ public final class AppliedMessages {
             });
   }
 
+  /// Like [#append], but `answered` gets the store's response only after the delivery. So nothing
+  /// that is published after an acknowledgement can overtake the message.
+  public void appendAndDeliver(
+      Loop loop,
+      Command.Append command,
+      Lane.@Nullable Series series,
+      Consumer<Distributor> send,
+      Consumer<Outcome> answered) {
+    Outcome[] response = {Outcome.DONE};
+    Runnable answer = () -> answered.accept(response[0]);
+    append(
+        loop,
+        command,
+        series,
+        send,
+        outcome -> response[0] = outcome,
+        () -> {
+          if (isNew(response[0])) {
+            answer.run();
+          } else { // a refusal can end the connection, so it must follow the earlier responses
+            Inbox inbox = distributor.loop().inbox();
+            inbox.add(() -> loop.eventLoop().execute(answer));
+            inbox.wake();
+          }
+        });
+  }
+
+  /// Submits a message that [Distributor#distributeEarly] has already delivered.
+  public void appendEarly(
+      Loop loop, Command.Append command, Lane.@Nullable Series series, Consumer<Outcome> answered) {
+    Message message = command.message();
+    if (!message.retain()) {
+      loop.lane().submit(command, series, unused -> {}, answered);
+      return;
+    }
+    loop.lane()
+        .submit(
+            command,
+            series,
+            outcome -> {
+              if (isNew(outcome) && lateRetained.get() > 0) {
+                retained.add(new EarlyRetained.Applied(message, true));
+              } else {
+                distributor.earlyRetained().forget(message);
+              }
+            },
+            outcome -> {
+              if (!isNew(outcome)) { // it may have been refused before it was applied
+                distributor.earlyRetained().forget(message);
+              }
+              answered.accept(outcome);
+            });
+  }
+
   private static boolean isNew(Outcome outcome) {
     return outcome instanceof Outcome.Appended appended && !appended.duplicate();
   }
@@ -80,22 +140,31 @@ public final class AppliedMessages {
   public void add(Message message, Consumer<Distributor> send) {
     sends.add(send);
     bytes += message.bytes();
+    if (message.retain()) {
+      lateRetained.incrementAndGet();
+      retained.add(new EarlyRetained.Applied(message, false));
+    }
   }
 
   /// Called at the end of a batch.
   public void flush() {
-    if (sends.isEmpty()) {
+    if (sends.isEmpty() && retained.isEmpty()) {
       return;
     }
     List<Consumer<Distributor>> batch = sends;
     Map<Loop, List<Runnable>> then = afterwards;
-    inflow.execute(distributor.loop(), bytes, () -> send(batch, then));
+    List<EarlyRetained.Applied> values = retained;
+    inflow.execute(distributor.loop(), bytes, () -> send(batch, values, then));
+    retained = new ArrayList<>();
     sends = new ArrayList<>();
     afterwards = new HashMap<>();
     bytes = 0;
   }
 
-  private void send(List<Consumer<Distributor>> batch, Map<Loop, List<Runnable>> then) {
+  private void send(
+      List<Consumer<Distributor>> batch,
+      List<EarlyRetained.Applied> values,
+      Map<Loop, List<Runnable>> then) {
     distributor.loop().updateTime();
     for (Consumer<Distributor> message : batch) {
       try {
@@ -103,6 +172,10 @@ public final class AppliedMessages {
       } catch (RuntimeException e) { // must not hold up the messages behind it
         LOG.error("A message is lost because of an internal error", e);
       }
+    }
+    if (!values.isEmpty()) {
+      distributor.repeatNewerRetained(values);
+      lateRetained.addAndGet((int) -values.stream().filter(value -> !value.isEarly()).count());
     }
     distributor.flush();
     then.forEach((loop, tasks) -> loop.eventLoop().execute(() -> tasks.forEach(Runnable::run)));

@@ -93,27 +93,23 @@ public final class SingleNodePaths implements PublishPaths {
       Consumer<Outcome> answered) {
     int qos = append.message().qos();
     inTransit[qos]++;
-    if (qos == 2) {
-      applied.append(
-          distributor.loop(),
-          append,
-          series,
-          to -> to.distributeStored(append.message(), route, members, trace),
-          answered,
-          () -> {
-            inTransit[2]--;
-            writeObserver.run();
-          });
-      return;
-    }
-    distributor.distribute(route, members, true);
     Consumer<Outcome> stored =
         outcome -> {
           inTransit[qos]--;
           answered.accept(outcome);
           writeObserver.run();
         };
-    distributor.loop().lane().submit(append, series, unused -> {}, stored);
+    if (qos == 2) {
+      applied.appendAndDeliver(
+          distributor.loop(),
+          append,
+          series,
+          to -> to.distributeStored(append.message(), route, members, trace),
+          stored);
+    } else {
+      distributor.distributeEarly(append.message(), route, members);
+      applied.appendEarly(distributor.loop(), append, series, stored);
+    }
   }
 
   @Override

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// Loops post the batches of a turn under one lock, so all loops get batches in the same order. A
 /// turn with retained messages also flushes its lane under that lock, and the loop's own
 /// subscribers get these messages through its inbox. Every subscriber then sees retained messages
-/// in the order in which the store applies them, without waiting for the store.
+/// in the order in which the store applies them, without waiting for the store. [EarlyRetained]
+/// handles races with messages that do wait for it.
 ///
 /// Owner: the loop.
 public final class Distributor implements Loop.HandOffs {
@@ -46,10 +47,11 @@ public final class Distributor implements Loop.HandOffs {
   private Runnable afterFlush = () -> {};
   private final ArrayDeque<HandOff> posted = new ArrayDeque<>();
   private final Object postingLock = new Object();
+  private final EarlyRetained earlyRetained = new EarlyRetained();
+  private final ArrayList<Message> unpostedRetained = new ArrayList<>();
   private HandOff[] handOffs = {};
-  private Distributor first = this; // all loops use its lock
+  private Distributor first = this; // all loops use its lock and its early retained messages
   private long unpostedBytes;
-  private boolean hasUnpostedRetained;
   private long behind;
   private long stamp; // tells messages apart
 
@@ -89,6 +91,11 @@ public final class Distributor implements Loop.HandOffs {
     afterFlush = action;
   }
 
+  /// The same object for all loops. Any thread.
+  public EarlyRetained earlyRetained() {
+    return first.earlyRetained;
+  }
+
   /// The message that the loop is handling.
   public Delivery delivery() {
     return delivery;
@@ -118,14 +125,15 @@ public final class Distributor implements Loop.HandOffs {
   }
 
   private void post() {
-    if (unpostedBytes == 0) {
+    if (unpostedBytes == 0 && unpostedRetained.isEmpty()) {
       return;
     }
     loop.budgets().ofNode().chargeHandOff(unpostedBytes);
     unpostedBytes = 0;
     synchronized (first.postingLock) {
-      if (hasUnpostedRetained) {
-        hasUnpostedRetained = false;
+      if (!unpostedRetained.isEmpty()) {
+        unpostedRetained.forEach(first.earlyRetained::onPosted);
+        unpostedRetained.clear();
         loop.lane().flush(); // first, so that a subscriber cannot read an older value afterwards
       }
       for (HandOff handOff : handOffs) {
@@ -141,7 +149,23 @@ public final class Distributor implements Loop.HandOffs {
 
   @Override
   public void sendRetained() {
-    if (hasUnpostedRetained) {
+    if (!unpostedRetained.isEmpty()) {
+      post();
+    }
+  }
+
+  /// Repeats the newer values of retained topics whose late messages this loop has just sent.
+  ///
+  /// @param batch in the order of the store
+  public void repeatNewerRetained(List<EarlyRetained.Applied> batch) {
+    assert loop.inEventLoop();
+    synchronized (first.postingLock) { // no even newer value may get in between
+      post();
+      for (Message newer : first.earlyRetained.toRepeatAfter(batch)) {
+        delivery.begin(newer, loop.nowMillis());
+        sendToLoops(routes.of(newer.topic(), newer.topicBytes()), true);
+        delivery.end();
+      }
       post();
     }
   }
@@ -200,6 +224,14 @@ public final class Distributor implements Loop.HandOffs {
     sendToLoops(route, stored);
     for (int i = 0; i < chosen.here().size(); i++) {
       distributeToMember(chosen.here().get(i), route);
+    }
+  }
+
+  /// Sends the current message before the store gets it. The caller must submit it in this turn.
+  public void distributeEarly(Message message, Route route, ChosenMembers chosen) {
+    distribute(route, chosen, true);
+    if (message.retain()) {
+      unpostedRetained.add(message);
     }
   }
 
@@ -270,7 +302,6 @@ public final class Distributor implements Loop.HandOffs {
     for (SubscriptionList[] lists : receivers) {
       loops += lists == null ? 0 : 1;
     }
-    hasUnpostedRetained |= loops > 0 && delivery.retain();
     for (int i = 0; i < receivers.length; i++) {
       if (receivers[i] == null) {
         continue;

@@ -150,6 +150,66 @@ class InboundTest {
   }
 
   @Test
+  void qos_2_is_acknowledged_only_after_its_delivery() throws MalformedPacket {
+    publish(inbound, retained(2, 1, "a"));
+
+    node.lane.answer(STORED);
+    assertThat(publisher.received()).isEmpty();
+    node.flushApplied();
+    assertThat(publisher.received())
+        .containsExactly(new Packet.Pubrec(1, ReasonCode.SUCCESS, Properties.NONE));
+
+    publish(inbound, plain(2, 2, "b"));
+    assertThat(node.lane.commands()).as("the next message needs no store").isEmpty();
+  }
+
+  @Test
+  void a_retained_value_is_repeated_after_an_older_one_that_waited_for_the_store()
+      throws MalformedPacket {
+    Inbound other = node.connect("other").inboundOnSingleNode();
+    publish(inbound, retained(2, 1, "old"));
+    publish(other, retained(0, 0, "newer"));
+    publish(other, retained(1, 1, "newest"));
+    assertThat(subscriber.payloads()).containsExactly("newer", "newest");
+
+    node.lane.answer(STORED);
+    node.lane.answer(STORED);
+    node.flushApplied();
+
+    assertThat(subscriber.payloads()).containsExactly("old", "newest");
+  }
+
+  @Test
+  void no_retained_value_is_repeated_if_the_one_that_waited_for_the_store_is_the_newest()
+      throws MalformedPacket {
+    Inbound other = node.connect("other").inboundOnSingleNode();
+    publish(inbound, retained(2, 1, "first"));
+    publish(other, retained(0, 0, "second"));
+    publish(inbound, retained(2, 2, "third"));
+    assertThat(subscriber.payloads()).containsExactly("second");
+
+    node.lane.answer(STORED);
+    node.lane.answer(STORED);
+    node.lane.answer(STORED);
+    node.flushApplied();
+
+    assertThat(subscriber.payloads()).containsExactly("first", "third");
+  }
+
+  @Test
+  void a_retained_value_that_the_store_has_is_not_repeated_later() throws MalformedPacket {
+    publish(inbound, retained(0, 0, "first"));
+    assertThat(subscriber.payloads()).containsExactly("first");
+    node.lane.answer(STORED);
+
+    publish(inbound, retained(2, 1, "second"));
+    node.lane.answer(STORED);
+    node.flushApplied();
+
+    assertThat(subscriber.payloads()).containsExactly("second");
+  }
+
+  @Test
   void qos_2_that_the_store_already_has_is_not_delivered_again() throws MalformedPacket {
     publish(inbound, retained(2, 1, "a"));
 

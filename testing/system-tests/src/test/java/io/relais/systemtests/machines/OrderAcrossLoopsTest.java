@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
+import io.relais.storage.Message;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.MqttSocket;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Clients on different event loops see the order that one loop would give them. Consecutive
 /// connections go to different loops.
@@ -33,6 +35,7 @@ class OrderAcrossLoopsTest {
   private static final int BURSTS = 20;
   private static final int TOPICS_OF_BURST = 25;
   private static final int TRIES = 1_000;
+  private static final String END = "state/end";
 
   @RegisterExtension final EmbeddedRelais relais = EmbeddedRelais.start("threads.loops=" + LOOPS);
 
@@ -45,7 +48,7 @@ class OrderAcrossLoopsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0", "1, 1", "0, 1", "2, 2"})
+  @CsvSource({"0, 0", "1, 1", "0, 1", "2, 2", "0, 2", "2, 1"})
   void the_last_retained_value_of_every_subscriber_is_the_stored_one(int qosOfA, int qosOfB) {
     List<MqttSocket> subscribers = oneOnEachLoop("state/+");
     var together = new Phaser(2);
@@ -59,9 +62,38 @@ class OrderAcrossLoopsTest {
     retain(b, "b", qosOfB, together);
     other.join();
 
-    Map<String, String> stored = lastValues(client().subscribe("state/+", 0), topics);
+    assertLastValuesAreStored(subscribers, topics);
+  }
+
+  @Test
+  void a_value_from_the_api_does_not_hide_a_newer_retained_value() {
+    List<MqttSocket> subscribers = oneOnEachLoop("state/+");
+    MqttSocket publisher = client();
+
+    for (int i = 0; i < TRIES; i++) {
+      var sent =
+          relais
+              .administration()
+              .messages()
+              .publish(Message.of("state/" + i, "api".getBytes(UTF_8), 0, true));
+      publisher.publishRetained("state/" + i, "client", 0);
+      sent.join();
+    }
+    publisher.publishRetained("stored", "", 2);
+
+    assertLastValuesAreStored(subscribers, TRIES);
+  }
+
+  private void assertLastValuesAreStored(List<MqttSocket> subscribers, int topics) {
+    MqttSocket reader = client().subscribe("state/+", 0);
+    Map<String, String> stored = new HashMap<>();
+    while (stored.size() < topics) {
+      Packet.Publish message = reader.expectPublish();
+      stored.put(message.topic(), text(message));
+    }
+    reader.publish(END, "", 0);
     for (MqttSocket subscriber : subscribers) {
-      assertThat(lastValues(subscriber, 2 * topics)).isEqualTo(stored);
+      assertThat(lastValues(subscriber)).isEqualTo(stored);
     }
   }
 
@@ -86,16 +118,15 @@ class OrderAcrossLoopsTest {
           messages.forEach(message -> publisher.expectAck(PacketType.PUBCOMP, message.packetId()));
         }
       }
-      publisher.publishRetained("stored", "", 1);
+      publisher.publishRetained("stored", "", 2);
     } finally {
       together.arriveAndDeregister();
     }
   }
 
-  private static Map<String, String> lastValues(MqttSocket subscriber, int messages) {
+  private static Map<String, String> lastValues(MqttSocket subscriber) {
     Map<String, String> values = new HashMap<>();
-    for (int i = 0; i < messages; i++) {
-      Packet.Publish message = subscriber.expectPublish();
+    for (Packet.Publish message; !(message = subscriber.expectPublish()).topic().equals(END); ) {
       values.put(message.topic(), text(message));
     }
     return values;
@@ -129,13 +160,22 @@ class OrderAcrossLoopsTest {
     }
   }
 
-  @Test
-  void a_message_does_not_overtake_one_that_was_acknowledged_before_it_was_published() {
+  /// Retained QoS 2 messages are delivered only after they are stored.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_message_does_not_overtake_one_that_was_acknowledged_before_it_was_published(
+      boolean isFirstStored) {
     List<MqttSocket> subscribers = oneOnEachLoop("t");
-    List<MqttSocket> publishers = List.of(client(), client());
+    MqttSocket first = client();
+    MqttSocket second = client();
 
-    for (int i = 0; i < 2 * TRIES; i++) {
-      publishers.get(i % 2).publish("t", "" + i, 1);
+    for (int i = 0; i < 2 * TRIES; i += 2) {
+      if (isFirstStored) {
+        first.publishRetained("t", "" + i, 2);
+      } else {
+        first.publish("t", "" + i, 1);
+      }
+      second.publish("t", "" + (i + 1), 1);
     }
 
     subscribers.forEach(subscriber -> expectNumbers(subscriber, 2 * TRIES));

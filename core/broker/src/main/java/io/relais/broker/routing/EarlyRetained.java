@@ -1,0 +1,55 @@
+package io.relais.broker.routing;
+
+import io.relais.storage.Message;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Keeps subscribers from ending up with an outdated retained value on a single node.
+///
+/// A client's QoS 0 or 1 message is *early*: subscribers get it before the store applies it. Wills,
+/// QoS 2 messages and others are *late*: subscribers get them afterwards. So a late message can
+/// arrive after an early one that replaces it in the store. The early message is then repeated.
+///
+/// Owner: any thread. Limits: one entry for each retained message that is in flight to the store.
+public final class EarlyRetained {
+  /// A retained message that the store has applied.
+  public record Applied(Message message, boolean isEarly) {}
+
+  private final Map<String, Message> latestByTopic = new ConcurrentHashMap<>();
+
+  /// Called under the posting lock, before the store gets the message.
+  void onPosted(Message early) {
+    latestByTopic.put(early.topic(), early);
+  }
+
+  /// Called when no late message that the store has applied before this one is left to deliver.
+  public void forget(Message early) {
+    latestByTopic.remove(early.topic(), early);
+  }
+
+  /// Called under the posting lock, after the late messages of a batch have been posted.
+  ///
+  /// @param batch in the order of the store
+  /// @return the early messages that must be repeated
+  Collection<Message> toRepeatAfter(List<Applied> batch) {
+    Map<String, Message> repeats = new LinkedHashMap<>();
+    for (Applied applied : batch) {
+      Message message = applied.message;
+      if (applied.isEarly) {
+        forget(message);
+        continue;
+      }
+      Message newer = latestByTopic.get(message.topic());
+      if (newer == null || Arrays.equals(newer.payload(), message.payload())) {
+        repeats.remove(message.topic());
+      } else {
+        repeats.put(message.topic(), newer);
+      }
+    }
+    return repeats.values();
+  }
+}
