@@ -21,7 +21,12 @@ public final class ByteBudget {
 
   /// @return false if there is not enough room. Then nothing changes
   public boolean take(long bytes) {
-    if (taken.addAndGet(bytes) <= max) {
+    return take(bytes, 0);
+  }
+
+  /// @param excessMax by how much the budget may be exceeded
+  boolean take(long bytes, long excessMax) {
+    if (taken.addAndGet(bytes) <= max + excessMax) {
       return true;
     }
     taken.addAndGet(-bytes);

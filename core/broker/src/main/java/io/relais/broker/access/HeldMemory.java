@@ -40,27 +40,16 @@ public final class HeldMemory {
   /// Owner: any thread.
   public static final class Budget {
     private final long max;
-    private final AtomicLong used = new AtomicLong();
+    private final ByteBudget bytes;
     private final AtomicLong overdue = new AtomicLong(); // of holders whose time is over
 
     public Budget(long max) {
       this.max = max;
+      this.bytes = new ByteBudget(max);
     }
 
     public long usedBytes() {
-      return used.get();
-    }
-
-    private boolean take(long bytes, long excessMax) {
-      if (used.addAndGet(bytes) <= max + excessMax) {
-        return true;
-      }
-      giveBack(bytes);
-      return false;
-    }
-
-    private void giveBack(long bytes) {
-      used.addAndGet(-bytes);
+      return bytes.taken();
     }
   }
 
@@ -104,7 +93,7 @@ public final class HeldMemory {
       return false;
     }
     if (has < had) {
-      budget.giveBack(had - has);
+      budget.bytes.giveBack(had - has);
     }
     if (has == 0) {
       holders.remove(who);
@@ -147,14 +136,14 @@ public final class HeldMemory {
   public void release(Holder who) {
     Held held = holders.remove(who);
     if (held != null) {
-      budget.giveBack(held.bytes);
+      budget.bytes.giveBack(held.bytes);
     }
   }
 
   private boolean makeRoom(long bytes, Holder forWhom) {
-    while (!budget.take(bytes, 0)) {
+    while (!budget.bytes.take(bytes)) {
       if (!crowdOutOldest(forWhom)) {
-        return budget.take(bytes, Math.min(budget.overdue.get() - overdueBytes, max / 2));
+        return budget.bytes.take(bytes, Math.min(budget.overdue.get() - overdueBytes, max / 2));
       }
     }
     return true;
