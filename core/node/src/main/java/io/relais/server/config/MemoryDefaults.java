@@ -1,6 +1,7 @@
 package io.relais.server.config;
 
 import io.relais.spi.Units;
+import org.jspecify.annotations.Nullable;
 
 /// Lowers the size of the store's cache on a machine with less than 1 GiB, which the size of the
 /// heap reveals.
@@ -11,10 +12,16 @@ final class MemoryDefaults {
   private MemoryDefaults() {}
 
   static void addTo(Overlay overlay, long heapBytes) {
+    String cache = storeCache(heapBytes);
+    if (cache != null && overlay.written(CACHE) == null) {
+      overlay.setDefault(CACHE, cache);
+    }
+  }
+
+  /// @return null if the usual default applies
+  static @Nullable String storeCache(long heapBytes) {
     // Rounded, because the JVM reports a little less than -Xmx.
     long heap = Long.highestOneBit(heapBytes / 8 * 9);
-    if (heap < LARGE_HEAP_BYTES && overlay.written(CACHE) == null) {
-      overlay.setDefault(CACHE, Units.size(Math.max(1 << 20, heap / 16)));
-    }
+    return heap < LARGE_HEAP_BYTES ? Units.size(Math.max(1 << 20, heap / 16)) : null;
   }
 }
