@@ -58,6 +58,13 @@ public interface Lane {
   /// seen with two different messages.
   void readStream(long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page);
 
+  /// Like [#readStream], but takes turns with the reads of queues. The caller may use only the
+  /// messages that the stream had before this call, because later ones may not be synced yet.
+  default void readStreamInTurn(
+      long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+    readStream(stream, from, bytesMax, page);
+  }
+
   /// Reads a page of a stream without causing a sync. On a single node, the caller may use only the
   /// messages below [io.relais.storage.Streams#syncedOffset].
   default void readSyncedStream(

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Serves the reads of queues and retained messages in turn, so that their pages need little memory
-/// even if all clients read at once. A page counts from its read until its loop has handled it, so
-/// no read waits for a client.
+/// Serves the reads of queues, replays and retained messages in turn, so that their pages need
+/// little memory even if all clients read at once. A page counts from its read until its loop has
+/// handled it, so no read waits for a client.
 ///
 /// Owner: the applier. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one page.
 final class PageReads {

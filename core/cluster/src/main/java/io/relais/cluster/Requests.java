@@ -388,6 +388,15 @@ final class Requests {
     }
 
     @Override
+    public void readStreamInTurn(
+        long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+      var read = new Read<>(this, true, state -> state.readStream(stream, from, bytesMax), page);
+      read.needsSync = true;
+      read.size = blocks -> blocks.stream().mapToLong(block -> block.bytes().length).sum();
+      gathered.add(read);
+    }
+
+    @Override
     public void readSyncedStream(
         long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
       gathered.add(new Read<>(this, true, state -> state.readStream(stream, from, bytesMax), page));

@@ -72,8 +72,8 @@ final class Batch {
   /// @param head the numbers for [Writes#head]
   void write(boolean sync, long... head) {
     writes.head(head);
+    value.clearAndShrink(KEPT_VALUE_BYTES_MAX); // first, because the write needs memory too
     tables.write(writes, sync);
     overlay.clear();
-    value.clearAndShrink(KEPT_VALUE_BYTES_MAX);
   }
 }

@@ -245,7 +245,9 @@ public final class Queues {
         QueueEntry entry = decode(queue, sequence, cursor.value());
         page.add(entry);
         size += entry.bytes();
-        cursor.next();
+        if (size < bytesMax) { // moving on would load the next entry, which may be large too
+          cursor.next();
+        }
       }
     }
     return page;

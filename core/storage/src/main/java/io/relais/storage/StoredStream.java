@@ -180,10 +180,13 @@ public final class StoredStream {
     List<StreamBlock> found = new ArrayList<>();
     long left = bytesMax;
     try (Cursor cursor = blocks(Math.clamp(from, first, committed))) {
-      for (; cursor.isValid() && left > 0 && found.size() < READ_BLOCKS_MAX; cursor.next()) {
+      while (cursor.isValid() && left > 0 && found.size() < READ_BLOCKS_MAX) {
         byte[] block = cursor.value();
         found.add(new StreamBlock(block));
         left -= block.length;
+        if (left > 0) { // moving on would load the next block, which may be large too
+          cursor.next();
+        }
       }
     }
     return found;

@@ -2,6 +2,7 @@ package io.relais.broker.loop;
 
 import io.relais.broker.loop.SharedBudget.Share;
 import io.relais.storage.Message;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -21,8 +22,6 @@ import java.util.function.BooleanSupplier;
 public final class MessageMemory {
   /// How long a request for memory counts as current. Loops repeat it on every tick.
   private static final long WANTED_MILLIS = 4 * Loop.TICK_MILLIS;
-
-  private static final byte[] NONE = {};
 
   /// The messages that wait for one session.
   public interface Backlog {
@@ -61,8 +60,10 @@ public final class MessageMemory {
   private final Set<Backlog> backlogs = new HashSet<>();
   private final ArrayDeque<Waiter> waitersFromMemory = new ArrayDeque<>(0);
   private final ArrayDeque<Waiter> waitersFromStore = new ArrayDeque<>(0);
-  private byte[] lastGiven = NONE;
-  private byte[] lastHeld = NONE; // has the same contents
+
+  // Weak, because no budget counts them once they are released.
+  private WeakReference<byte[]> lastGiven = new WeakReference<>(new byte[0]);
+  private WeakReference<byte[]> lastHeld = lastGiven; // has the same contents
 
   MessageMemory(Share budget, LargePayloads payloads, BacklogEviction eviction, Executor loop) {
     this.budget = budget;
@@ -95,9 +96,13 @@ public final class MessageMemory {
 
   /// Compares a payload only once, however many subscribers get it in a row.
   private byte[] holdPayload(byte[] payload, boolean isSender) {
-    lastHeld = payloads.hold(payload == lastGiven ? lastHeld : payload, isSender, budget);
-    lastGiven = payload;
-    return lastHeld;
+    byte[] known = lastGiven.refersTo(payload) ? lastHeld.get() : null;
+    byte[] held = payloads.hold(known == null ? payload : known, isSender, budget);
+    if (held != known) {
+      lastGiven = new WeakReference<>(payload);
+      lastHeld = new WeakReference<>(held);
+    }
+    return held;
   }
 
   private static boolean isLarge(Message message) {
@@ -202,17 +207,15 @@ public final class MessageMemory {
   }
 
   /// @return the array that the caller must send instead, and later pass to [#endSending]
-  byte[] beginSending(byte[] payload) {
+  public byte[] beginSending(byte[] payload) {
     return holdPayload(payload, true);
   }
 
-  void endSending(byte[] held) {
+  public void endSending(byte[] held) {
     payloads.release(held, true, budget);
   }
 
   void onTick(long nowMillis) {
-    lastGiven = NONE;
-    lastHeld = NONE;
     resume(waitersFromMemory, Source.MEMORY);
     resume(waitersFromStore, Source.STORE);
     if (!waitersFromMemory.isEmpty() || !waitersFromStore.isEmpty()) {

@@ -142,7 +142,7 @@ public final class Replay {
       loop.counters().add(Counter.DROPPED_REPLAY_BEHIND, stream.first() - position.offset());
       advance(List.of(), stream.first(), true);
     } else {
-      send(replays.entries(this, position.offset(), Replays.PAGE_BYTES));
+      send(replays.entries(this, stream, position.offset(), Replays.PAGE_BYTES));
     }
   }
 
@@ -166,7 +166,8 @@ public final class Replay {
     }
     boolean halves = high - low > STEP_ENTRIES;
     long at = halves ? low + (high - low) / 2 : low;
-    List<StreamBlock.Entry> entries = replays.entries(this, at, halves ? 1 : Replays.PAGE_BYTES);
+    List<StreamBlock.Entry> entries =
+        replays.entries(this, stream, at, halves ? 1 : Replays.PAGE_BYTES);
     if (entries.isEmpty()) {
       return;
     }
@@ -193,7 +194,7 @@ public final class Replay {
     while (seen < Math.min(entries.size(), STEP_ENTRIES)
         && bytes < Replays.PAGE_BYTES
         && outbound.isReadyForReplay(subscriber.qos)
-        && outbound.hasMemoryFor(entries.get(seen).message(), Source.STORE)) {
+        && hasMemoryFor(entries.get(seen).message())) {
       StreamBlock.Entry entry = entries.get(seen++);
       if (isWanted(entry.message())) {
         Message message = labelled(entry);
@@ -208,6 +209,11 @@ public final class Replay {
     if (seen > 0) {
       advance(forQueue, position.offset() + seen, bytes > 0);
     }
+  }
+
+  /// If not, the replay is woken when it is its turn.
+  boolean hasMemoryFor(Message message) {
+    return outbound.hasMemoryFor(message, Source.STORE);
   }
 
   private boolean isWanted(Message message) {

@@ -1,10 +1,15 @@
 package io.relais.broker.outbound;
 
+import static java.util.stream.Collectors.toCollection;
+
 import io.relais.broker.loop.Loop;
+import io.relais.broker.loop.MessageMemory;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import io.relais.storage.StreamBlock;
+import io.relais.storage.StreamState;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +26,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time;
 /// [#PAGES_MAX] pages totaling [#BYTES_MAX], and as many bytes in pending queue writes;
-/// [#STEPS_MAX] steps before yielding to other work on the loop.
+/// [#STEPS_MAX] steps before yielding to other work on the loop. A larger message counts in
+/// [MessageMemory] as a payload that is being sent, and stays only while replays are busy with it.
 public final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
   static final int PAGE_BYTES = 128 << 10;
@@ -29,7 +35,9 @@ public final class Replays {
   private static final long BYTES_MAX = 4 << 20;
   private static final int STEPS_MAX = 16;
 
-  private record Page(long stream, List<StreamBlock.Entry> entries, long bytes) {}
+  /// @param endsWithHuge whether the last payload is held in [MessageMemory]
+  private record Page(
+      long stream, List<StreamBlock.Entry> entries, long bytes, boolean endsWithHuge) {}
 
   private final Loop loop;
   private final Set<Replay> all = new HashSet<>();
@@ -56,8 +64,7 @@ public final class Replays {
     ready.remove(replay);
     if (all.isEmpty()) {
       isUsed = false;
-      pages.clear();
-      pageBytes = 0;
+      shrinkTo(0);
     }
   }
 
@@ -80,9 +87,8 @@ public final class Replays {
 
   public void onTick() {
     if (isUsed) {
-      if (pageBytes > BYTES_MAX && ready.isEmpty()) { // one page with a huge message
-        pages.clear();
-        pageBytes = 0;
+      if (ready.isEmpty() && storingBytes == 0) {
+        shrinkTo(BYTES_MAX);
       }
       all.forEach(Replay::onTick);
     }
@@ -125,24 +131,23 @@ public final class Replays {
   ///
   /// @param bytesMax how much to read on a cache miss
   /// @return empty on a cache miss. The replay gets the first turn after the read
-  List<StreamBlock.Entry> entries(Replay replay, long offset, int bytesMax) {
-    long stream = replay.stream();
+  List<StreamBlock.Entry> entries(Replay replay, StreamState stream, long offset, int bytesMax) {
     for (Page page : pages) {
       long index = offset - page.entries.getFirst().offset();
-      if (page.stream == stream && index >= 0 && index < page.entries.size()) {
+      if (page.stream == stream.id() && index >= 0 && index < page.entries.size()) {
         return page.entries.subList((int) index, page.entries.size());
       }
     }
     reading = true;
+    shrinkTo(BYTES_MAX);
     loop.lane()
-        .readStream(
-            stream,
+        .readStreamInTurn(
+            stream.id(),
             offset,
             bytesMax,
             blocks -> {
               reading = false;
-              if (!blocks.isEmpty() && all.contains(replay)) {
-                keep(stream, blocks);
+              if (all.contains(replay) && keep(replay, stream, blocks)) {
                 ready.addFirst(replay);
               }
               schedule();
@@ -150,15 +155,51 @@ public final class Replays {
     return List.of();
   }
 
-  private void keep(long stream, List<StreamBlock> blocks) {
+  /// @param stream its state when the read began
+  /// @return false if the page is empty, or the replay must wait for memory
+  private boolean keep(Replay replay, StreamState stream, List<StreamBlock> blocks) {
     List<StreamBlock.Entry> entries =
-        blocks.stream().flatMap(block -> block.entries().stream()).toList();
-    long bytes = entries.stream().mapToLong(entry -> entry.message().bytes()).sum();
-    pageBytes += bytes;
-    while (!pages.isEmpty() && (pages.size() >= PAGES_MAX || pageBytes > BYTES_MAX)) {
-      pageBytes -= pages.removeLast().bytes;
+        blocks.stream()
+            .flatMap(block -> block.entries().stream())
+            .filter(entry -> entry.offset() < stream.next())
+            .collect(toCollection(ArrayList::new));
+    if (entries.isEmpty()) {
+      return false;
     }
-    pages.addFirst(new Page(stream, entries, bytes));
+    StreamBlock.Entry last = entries.getLast(); // a huge message ends its block and its page
+    boolean endsWithHuge = last.message().payload().length > BYTES_MAX;
+    if (endsWithHuge) {
+      if (!replay.hasMemoryFor(last.message())) {
+        return false;
+      }
+      byte[] shared = loop.budgets().messages().beginSending(last.message().payload());
+      entries.set(
+          entries.size() - 1,
+          new StreamBlock.Entry(
+              last.offset(), last.arrivalMillis(), last.message().withPayload(shared)));
+    }
+    long bytes = entries.stream().mapToLong(entry -> entry.message().bytes()).sum();
+    shrinkTo(BYTES_MAX - bytes);
+    if (pages.size() == PAGES_MAX) {
+      removeOldest();
+    }
+    pages.addFirst(new Page(stream.id(), entries, bytes, endsWithHuge));
+    pageBytes += bytes;
+    return true;
+  }
+
+  private void shrinkTo(long bytesMax) {
+    while (!pages.isEmpty() && pageBytes > bytesMax) {
+      removeOldest();
+    }
+  }
+
+  private void removeOldest() {
+    Page oldest = pages.removeLast();
+    pageBytes -= oldest.bytes;
+    if (oldest.endsWithHuge) {
+      loop.budgets().messages().endSending(oldest.entries.getLast().message().payload());
+    }
   }
 
   void submit(Command.AdvanceReplay command, Consumer<Outcome> done) {

@@ -221,11 +221,11 @@ public final class RocksTables implements Tables {
   @Override
   public void write(Writes writes, boolean sync) {
     try (var batch = new WriteBatch(writes.toByteArray())) {
+      writes.clear(); // frees a large batch before the slow part
       db.write(sync ? synced : unsynced, batch);
     } catch (RocksDBException e) {
       throw failure("write", e);
     }
-    writes.clear();
   }
 
   private StoreFailure failure(String what, RocksDBException e) {
