@@ -1,6 +1,7 @@
 package io.relais.systemtests.machines;
 
 import static io.relais.systemtests.machines.Scenario.pick;
+import static java.util.stream.Collectors.toMap;
 
 import io.relais.testkit.Commands;
 import java.io.IOException;
@@ -8,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /// The hardware of each node, and the number of nodes.
 record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
@@ -31,9 +34,22 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
     return options;
   }
 
+  /// The settings for glibc that the launcher puts into the environment.
+  static Map<String, String> mallocSettings() throws IOException {
+    return Pattern.compile("\\{(MALLOC_\\w+):-(\\d+)}")
+        .matcher(Files.readString(Commands.inRepository("dist/packaging/relais")))
+        .results()
+        .collect(toMap(setting -> setting.group(1), setting -> setting.group(2)));
+  }
+
   /// As in docs/limits.md.
   long heapBytes() {
     return Math.min(mebibytes / 2, 1024) * (1L << 20);
+  }
+
+  /// The largest payload that fits while other budgets are full, as in docs/limits.md.
+  long crowdedPayloadBytesMax() {
+    return heapBytes() / 32;
   }
 
   /// The budget for messages that wait in memory, as in docs/limits.md.

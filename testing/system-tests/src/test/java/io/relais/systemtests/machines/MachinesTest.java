@@ -89,6 +89,16 @@ class MachinesTest {
         new Subscribers(4, 0, 2, Transport.UNIX, MQTT_5, false, false));
   }
 
+  @Test
+  void a_node_with_512_mib_survives_if_several_budgets_are_full_at_once() throws IOException {
+    var workload =
+        new Workload(
+            Kind.LIVE,
+            new Messages(150, MEGABYTE, 1, 4, false),
+            new Subscribers(50, 50, 10, Transport.TLS, MQTT_5, true, true));
+    check(new Scenario(new Machine(4, 512, true, 1), workload, true));
+  }
+
   /// The seeds that always run; or one seed; or seeds from that one on, for some minutes.
   static LongStream seeds() {
     Long first = Long.getLong("relais.seed");
@@ -120,7 +130,7 @@ class MachinesTest {
 
   private static void check(Machine machine, Kind kind, Messages messages, Subscribers subscribers)
       throws IOException {
-    check(new Scenario(machine, new Workload(kind, messages, subscribers)));
+    check(new Scenario(machine, new Workload(kind, messages, subscribers), false));
   }
 
   private static void check(Scenario scenario) throws IOException {

@@ -61,6 +61,7 @@ final class Nodes implements AutoCloseable {
   private final Path folder;
   private final Certificates certificates;
   private final SslContext trust;
+  private final List<FaultyDisk> disks = new ArrayList<>();
   private final List<Node> all = new ArrayList<>();
 
   Nodes(Scenario scenario, Path folder) throws IOException {
@@ -81,7 +82,6 @@ final class Nodes implements AutoCloseable {
         IntStream.range(0, machine.nodes())
             .mapToObj(index -> "n" + index + "=127.0.0.1:" + ServerProcess.freePort())
             .collect(joining(","));
-    List<FaultyDisk> disks = new ArrayList<>();
     for (int index = 0; index < machine.nodes(); index++) {
       Path home = Files.createDirectory(folder.resolve("n" + index));
       List<String> settings = new ArrayList<>(List.of("node.id=n" + index));
@@ -97,6 +97,10 @@ final class Nodes implements AutoCloseable {
       all.add(launch(home, settings, environment));
     }
     all.forEach(node -> node.process.awaitReady());
+  }
+
+  /// Only if the machine has a slow disk.
+  void slowDownDisks() {
     disks.forEach(disk -> disk.slowSyncs(SLOW_SYNC));
   }
 
@@ -125,6 +129,9 @@ final class Nodes implements AutoCloseable {
     }
     List<String> options = scenario.machine().jvmOptions(folder);
     environment.put("RELAIS_JVM_OPTIONS", String.join(" ", options));
+    if (LAUNCHER.isEmpty()) {
+      environment.putAll(Machine.mallocSettings());
+    }
     List<String> command =
         new ArrayList<>(
             LAUNCHER.isEmpty()

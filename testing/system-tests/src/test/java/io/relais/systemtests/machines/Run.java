@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.systemtests.machines.Nodes.Node;
 import io.relais.systemtests.machines.Workload.Kind;
+import io.relais.testkit.Connecting;
 import io.relais.testkit.Link;
 import io.relais.testkit.MqttSocket;
 import java.io.Closeable;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 
@@ -83,6 +85,10 @@ final class Run implements AutoCloseable {
   String check() throws IOException {
     nodes.start();
     try {
+      if (scenario.isCrowded()) {
+        crowd().fillSessions();
+      }
+      nodes.slowDownDisks();
       List<Long> heapsBefore = nodes.all().stream().map(Run::liveHeapBytes).toList();
       nodes.all().forEach(node -> spawn("the uninvolved client", () -> watch(node)));
       spawn("the memory check", this::watchMemory);
@@ -97,6 +103,10 @@ final class Run implements AutoCloseable {
       e.addSuppressed(new AssertionError("the output of the nodes:\n" + nodes.output()));
       throw e;
     }
+  }
+
+  private Crowd crowd() {
+    return new Crowd(scenario.machine(), (clientId, how) -> client(nodes.of(0), clientId, how));
   }
 
   private void runClients() {
@@ -217,6 +227,12 @@ final class Run implements AutoCloseable {
   // ---- publishers
 
   private void publish() {
+    if (scenario.isCrowded()) {
+      crowd().holdIncompletePackets();
+      if (workload.isStored()) {
+        crowd().fillWaitingMessages();
+      }
+    }
     // Fewer than would exhaust the memory for incomplete packets, which is a documented refusal.
     long perPublisher = 2L * workload.messages().payloadBytes() + (256 << 10);
     var sending =
@@ -268,6 +284,10 @@ final class Run implements AutoCloseable {
   }
 
   private MqttSocket client(Node node, String clientId) {
+    return client(node, clientId, how -> how);
+  }
+
+  private MqttSocket client(Node node, String clientId, UnaryOperator<Connecting> options) {
     return ProcessCluster.connect(
         () -> {
           try {
@@ -279,7 +299,7 @@ final class Run implements AutoCloseable {
           }
         },
         clientId,
-        how -> how.keepAlive(0));
+        how -> options.apply(how.keepAlive(0)));
   }
 
   // ---- checks
@@ -352,7 +372,8 @@ final class Run implements AutoCloseable {
     // Messages in the socket of a disconnected member of a group are lost without a trace.
     boolean hasLostMember =
         workload.kind() == Kind.SHARED && subscribers.stream().anyMatch(this::isGone);
-    if (scenario.fitsLimits() && disconnected.isEmpty()) {
+    boolean crowdMayLose = scenario.isCrowded() && workload.isStored();
+    if (scenario.fitsLimits() && disconnected.isEmpty() && !crowdMayLose) {
       assertThat(dropped()).as("messages that were dropped within the limits").isZero();
     }
     return hasLostMember || !scenario.fitsLimits() && missing <= dropped();

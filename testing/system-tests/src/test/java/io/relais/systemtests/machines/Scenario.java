@@ -4,12 +4,19 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /// A workload on a machine.
-record Scenario(Machine machine, Workload workload) {
+///
+/// @param isCrowded whether a [Crowd] fills the other budgets of the first node
+record Scenario(Machine machine, Workload workload, boolean isCrowded) {
   private static final long BYTES_MAX = 400 << 20;
 
   static Scenario ofSeed(long seed) {
     var random = new SplittableRandom(seed);
-    return new Scenario(Machine.generate(random), Workload.generate(random, BYTES_MAX));
+    Machine machine = Machine.generate(random);
+    Workload workload = Workload.generate(random, BYTES_MAX);
+    boolean mayBeCrowded =
+        machine.mebibytes() <= 1024 // filling a larger heap would take too long
+            && workload.messages().payloadBytes() <= machine.crowdedPayloadBytesMax();
+    return new Scenario(machine, workload, mayBeCrowded && random.nextInt(4) == 0);
   }
 
   @SafeVarargs

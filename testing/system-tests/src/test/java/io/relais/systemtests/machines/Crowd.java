@@ -1,0 +1,81 @@
+package io.relais.systemtests.machines;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+
+import io.relais.protocol.Packet;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.ReasonCode;
+import io.relais.testkit.Connecting;
+import io.relais.testkit.MqttSocket;
+import io.relais.testkit.Wire;
+import java.util.Arrays;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/// Other clients of a node, which fill the budgets that the workload does not use.
+///
+/// Owner: the test's thread.
+final class Crowd {
+  private static final int FILTERS_OF_SESSION = 500;
+
+  /// Their memory suffices for the persistent sessions of any workload.
+  private static final int SESSIONS_FREED = 5;
+
+  private static final int WAITING_PAYLOAD_BYTES = 100_000;
+  private static final int INCOMPLETE_PAYLOAD_BYTES = 400_000;
+  private static final int INCOMPLETE_PACKET_BYTES = 512 << 10; // of memory
+
+  private final Machine machine;
+  private final BiFunction<String, UnaryOperator<Connecting>, MqttSocket> connect;
+
+  Crowd(Machine machine, BiFunction<String, UnaryOperator<Connecting>, MqttSocket> connect) {
+    this.machine = machine;
+    this.connect = connect;
+  }
+
+  /// Leaves persistent sessions behind until their budget is almost full.
+  void fillSessions() {
+    int last = 0;
+    while (leaveSession("crowd" + last)) {
+      last++;
+    }
+    for (int i = 0; i <= SESSIONS_FREED; i++) {
+      connect.apply("crowd" + (last - i), how -> how).disconnect();
+    }
+  }
+
+  /// @return false if the node has refused a subscription
+  private boolean leaveSession(String clientId) {
+    MqttSocket client = connect.apply(clientId, Connecting::persistent);
+    Packet.Suback suback =
+        client.suback(
+            Properties.NONE,
+            IntStream.range(0, FILTERS_OF_SESSION)
+                .mapToObj(i -> "crowd/%s/%d/sensor/+/state".formatted(clientId, i))
+                .map(filter -> MqttSocket.subscription(filter, 1))
+                .toArray(Packet.Subscription[]::new));
+    client.disconnect();
+    return !suback.reasons().contains(ReasonCode.QUOTA_EXCEEDED);
+  }
+
+  /// Starts packets that never end. Publishers can still use more than half of that budget.
+  void holdIncompletePackets() {
+    String payload = "x".repeat(INCOMPLETE_PAYLOAD_BYTES);
+    byte[] packet = Wire.encode(MqttSocket.publishing("incomplete", payload, 1, 1), MQTT_5);
+    byte[] start = Arrays.copyOf(packet, packet.length - 1);
+    for (int i = 0; i < machine.heapBytes() / 24 / INCOMPLETE_PACKET_BYTES; i++) {
+      connect.apply("incomplete" + i, how -> how).send(start);
+    }
+  }
+
+  /// Fills the budget for waiting messages with those of a subscriber that acknowledges nothing.
+  void fillWaitingMessages() {
+    connect.apply("stuck", how -> how.property(Property.RECEIVE_MAXIMUM, 1)).subscribe("stuck", 1);
+    MqttSocket publisher = connect.apply("filler", how -> how);
+    for (int i = 0; i < machine.waitingBytesMax() / WAITING_PAYLOAD_BYTES * 95 / 100; i++) {
+      publisher.publish("stuck", i + "x".repeat(WAITING_PAYLOAD_BYTES), 1);
+    }
+  }
+}
