@@ -220,7 +220,7 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   void onAcknowledged(long sequence) {
-    Waiting sent = unacknowledged.isEmpty() ? null : unacknowledged.remove(sequence);
+    Waiting sent = unacknowledged == NONE_KEPT ? null : unacknowledged.remove(sequence);
     if (sent != null) {
       release(sent);
     }

@@ -31,17 +31,28 @@ final class HandOff {
 
   /// The messages of one turn.
   private final class Batch implements Runnable {
-    byte[] bytes = new byte[1024];
+    byte[] bytes;
     int used;
     int count;
     long charged;
-    @Nullable Object[] what = new Object[16]; // a Message, Followed, or null if copied as bytes
-    Route[] routes = new Route[16];
-    @Nullable Subscription[] members = new Subscription[16]; // chosen by a shared group
-    @Nullable String[] publishers = new String[16];
-    int[] ends = new int[16];
-    byte[] flags = new byte[16];
-    long[] expiries = new long[16];
+    @Nullable Object[] what; // a Message, Followed, or null if copied as bytes
+    Route[] routes;
+    @Nullable Subscription[] members; // chosen by a shared group
+    @Nullable String[] publishers;
+    int[] ends;
+    byte[] flags;
+    long[] expiries;
+
+    Batch(int messages, int copiedBytes) {
+      bytes = new byte[copiedBytes];
+      what = new Object[messages];
+      routes = new Route[messages];
+      members = new Subscription[messages];
+      publishers = new String[messages];
+      ends = new int[messages];
+      flags = new byte[messages];
+      expiries = new long[messages];
+    }
 
     void grow() {
       int more = count * 2;
@@ -122,6 +133,8 @@ final class HandOff {
   private final Distributor to;
   private final AtomicReference<@Nullable Batch> spare = new AtomicReference<>();
   private @Nullable Batch gathering;
+  private int lastCount; // a new batch starts with the size of the last one
+  private int lastBytes;
   private int undelivered; // batches; only counted if source and target are the same loop
 
   HandOff(Loop from, Distributor to) {
@@ -150,7 +163,7 @@ final class HandOff {
     if (batch == null) {
       batch = takeSpare();
       if (batch == null) {
-        batch = new Batch();
+        batch = new Batch(Math.clamp(lastCount, 16, 1024), Math.clamp(lastBytes, 1024, 64 * 1024));
       }
       gathering = batch;
       undelivered += from == to.loop() ? 1 : 0;
@@ -211,6 +224,8 @@ final class HandOff {
       return false;
     }
     gathering = null;
+    lastCount = batch.count;
+    lastBytes = batch.used;
     to.loop().inbox().add(batch);
     return true;
   }
