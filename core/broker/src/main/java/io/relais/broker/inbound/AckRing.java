@@ -23,6 +23,11 @@ final class AckRing {
     return (int) (next - head);
   }
 
+  /// Whether all acknowledgements before this one have been polled.
+  boolean isFirst(long ticket) {
+    return ticket == head;
+  }
+
   /// @return a ticket for [#complete]
   long reserve() {
     if (next - head == packets.length) {

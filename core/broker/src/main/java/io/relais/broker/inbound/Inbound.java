@@ -535,7 +535,7 @@ public final class Inbound {
 
   private StoreSubmitter submitter() {
     if (submitter == null) {
-      submitter = new StoreSubmitter(session, connection, distributor, paths, acks, observer());
+      submitter = new StoreSubmitter(session, distributor, paths, acks, observer());
     }
     return submitter;
   }

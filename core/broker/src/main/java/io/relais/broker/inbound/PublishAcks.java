@@ -49,6 +49,8 @@ final class PublishAcks {
     }
   }
 
+  private record Refusal(long ticket, ReasonCode reason, String why) {}
+
   private final SessionStatus session;
   private final int receiveMaximum;
   private final Loop loop;
@@ -59,7 +61,7 @@ final class PublishAcks {
   private final AckRing waiting = new AckRing();
   private final BitSet openIds = new BitSet(); // QoS 2, between PUBLISH and PUBCOMP
   private @Nullable String undecided; // the reason to close after the pending acks
-  private @Nullable Runnable whenNext;
+  private @Nullable Refusal refusal; // the first one, if it waits for earlier acks
   private int unreleased; // QoS 2 messages of this connection
   private int ahead; // messages acknowledged early that still await the store's response
 
@@ -223,10 +225,10 @@ final class PublishAcks {
     for (Packet ack; (ack = waiting.poll()) != null; ) {
       connection.send(ack);
     }
-    if (whenNext != null && waiting.size() == 1) {
-      Runnable due = whenNext;
-      whenNext = null;
-      due.run();
+    Refusal due = refusal;
+    if (due != null && waiting.isFirst(due.ticket)) {
+      refusal = null;
+      connection.closeRefused(due.reason, due.why);
       return;
     }
     if (undecided != null && waiting.isEmpty()) {
@@ -237,9 +239,13 @@ final class PublishAcks {
     connection.endIfHandled();
   }
 
-  /// Runs the action once only the newest message is unacknowledged. Reading must be paused.
-  void whenNext(Runnable action) {
-    whenNext = action;
+  /// Refuses the message of a 3.x client by ending its connection. The earlier messages are
+  /// acknowledged first, so that the client does not resend them.
+  void closeRefused(Owed owed, ReasonCode reason, String why) {
+    if (refusal == null || owed.ticket() < refusal.ticket) {
+      refusal = new Refusal(owed.ticket(), reason, why);
+    }
+    connection.pause(PauseReason.ANSWER);
     sendAcks();
   }
 

@@ -1,8 +1,6 @@
 package io.relais.broker.inbound;
 
 import io.relais.broker.AckLevel;
-import io.relais.broker.client.ConnectionControl;
-import io.relais.broker.client.PauseReason;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.inbound.PublishAcks.Owed;
@@ -31,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// Limits: the tenant's storage quota, and the limits of [PublishAcks].
 final class StoreSubmitter {
   private final SessionStatus session;
-  private final ConnectionControl connection;
   private final Loop loop;
   private final Distributor distributor;
   private final String clientId;
@@ -45,13 +42,11 @@ final class StoreSubmitter {
 
   StoreSubmitter(
       SessionStatus session,
-      ConnectionControl connection,
       Distributor distributor,
       PublishPaths paths,
       PublishAcks acks,
       PublishObserver observer) {
     this.session = session;
-    this.connection = connection;
     this.loop = session.loop();
     this.distributor = distributor;
     this.clientId = session.clientId();
@@ -130,12 +125,7 @@ final class StoreSubmitter {
       acks.acknowledgeAhead(owed, ReasonCode.SUCCESS);
     }
     var refused = new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.TENANT_FULL, full);
-    if (v5 || owed.qos() == 0 || owed.isAhead()) {
-      answer(refused, message, false, owed);
-    } else { // close the 3.x connection after acknowledging the earlier messages
-      connection.pause(PauseReason.ANSWER);
-      acks.whenNext(() -> answer(refused, message, false, owed));
-    }
+    answer(refused, message, false, owed);
     return true;
   }
 
@@ -220,7 +210,7 @@ final class StoreSubmitter {
     loop.dropped(refused.cause(), null, message, owed.qos());
     observer.onRefused(message.topic(), refused.reason(), refused.why());
     if (owed.qos() > 0 && !v5) {
-      connection.closeRefused(refused.reason(), refused.why());
+      acks.closeRefused(owed, refused.reason(), refused.why());
     } else if (owed.qos() > 0) {
       Properties why = Properties.builder().add(Property.REASON_STRING, refused.why()).build();
       acks.complete(owed, refused.reason(), why);

@@ -258,6 +258,27 @@ class InboundTest {
   }
 
   @Test
+  void a_client_of_3_1_1_gets_its_earlier_acknowledgements_before_a_refusal_closes_it()
+      throws MalformedPacket {
+    var old = node.connect("old", ProtocolVersion.MQTT_3_1_1, false, Properties.NONE);
+    Inbound fromOld = old.inboundOnSingleNode();
+    publish(fromOld, retained(2, 1, "a"), ProtocolVersion.MQTT_3_1_1);
+    publish(
+        fromOld,
+        new Packet.Publish(false, 1, true, "other", 2, Properties.NONE, new byte[1]),
+        ProtocolVersion.MQTT_3_1_1);
+
+    node.lane.answer(STORED);
+    node.lane.answer(FULL);
+    assertThat(old.connection.endedWith).isNull();
+    node.flushApplied();
+
+    assertThat(old.received())
+        .containsExactly(new Packet.Pubrec(1, ReasonCode.SUCCESS, Properties.NONE));
+    assertThat(old.connection.endedWith).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+  }
+
+  @Test
   void a_burst_beyond_the_receive_maximum_pauses_reading_until_the_store_has_caught_up()
       throws MalformedPacket {
     for (int id = 1; id <= OneLoop.RECEIVE_MAXIMUM; id++) {
