@@ -3,6 +3,7 @@ package io.relais.broker;
 import io.relais.broker.administration.AdminExecutor;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
+import io.relais.broker.loop.Inbox;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.DeliveryOutcome;
@@ -221,13 +222,23 @@ public final class Messages {
     return known;
   }
 
-  /// Completes when each loop has read its sockets once more, and the store has answered what it
-  /// submitted.
+  /// Completes when each loop has read its sockets once more, the store has answered what it
+  /// submitted, and taps have got these messages.
   public CompletableFuture<?> afterArrived() {
     return CompletableFuture.allOf(
-        distributors.stream()
-            .map(one -> afterArrived(one.loop()))
-            .toArray(CompletableFuture<?>[]::new));
+            distributors.stream()
+                .map(one -> afterArrived(one.loop()))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenCompose(unused -> afterStoredAreDelivered());
+  }
+
+  /// Stored messages reach taps through the inbox of the first loop.
+  private CompletableFuture<Boolean> afterStoredAreDelivered() {
+    var done = new CompletableFuture<Boolean>();
+    Inbox inbox = distributors.getFirst().loop().inbox();
+    inbox.add(() -> done.complete(true));
+    inbox.wake();
+    return done;
   }
 
   private CompletableFuture<?> afterArrived(Loop loop) {

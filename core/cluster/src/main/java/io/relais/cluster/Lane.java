@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// outcomes do not wait for the sync. Nothing is sent before [#flush], which the loop calls once in
 /// each turn.
 ///
-/// Reads of queues and retained messages take turns across all lanes, so their pages may come after
-/// the outcomes of later commands, and then include the changes of those commands.
+/// Reads of queues, replays and retained messages take turns across all lanes, so their pages may
+/// come after the outcomes of later commands, and then include the changes of those commands.
 ///
 /// Owner: the loop.
 public interface Lane {

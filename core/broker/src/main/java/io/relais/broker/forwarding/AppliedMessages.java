@@ -1,6 +1,5 @@
 package io.relais.broker.forwarding;
 
-import io.relais.broker.loop.Inbox;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.routing.Distributor;
@@ -20,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Messages that reach transient subscribers when the store applies them: wills, delayed messages,
-/// stored QoS 2 messages, and in a cluster everything that goes through the log. The first loop
-/// routes all of them, so subscribers on all nodes get them in the order of the log.
+/// stored QoS 2 and API messages, and in a cluster everything that goes through the log. The first
+/// loop routes all of them, so subscribers on all nodes get them in the order of the log.
 ///
 /// Owner: the applier. Any loop may call the methods that append. Limits: those of
 /// [LoopBackpressure].
@@ -88,22 +87,13 @@ public final class AppliedMessages {
       Consumer<Distributor> send,
       Consumer<Outcome> answered) {
     Outcome[] response = {Outcome.DONE};
-    Runnable answer = () -> answered.accept(response[0]);
     append(
         loop,
         command,
         series,
         send,
         outcome -> response[0] = outcome,
-        () -> {
-          if (isNew(response[0])) {
-            answer.run();
-          } else { // a refusal can end the connection, so it must follow the earlier responses
-            Inbox inbox = distributor.loop().inbox();
-            inbox.add(() -> loop.eventLoop().execute(answer));
-            inbox.wake();
-          }
-        });
+        () -> answered.accept(response[0]));
   }
 
   /// Submits a message that [Distributor#distributeEarly] has already delivered.
@@ -121,6 +111,7 @@ public final class AppliedMessages {
             outcome -> {
               if (isNew(outcome) && lateRetained.get() > 0) {
                 retained.add(new EarlyRetained.Applied(message, true));
+                bytes += message.bytes();
               } else {
                 distributor.earlyRetained().forget(message);
               }
@@ -174,7 +165,11 @@ public final class AppliedMessages {
       }
     }
     if (!values.isEmpty()) {
-      distributor.repeatNewerRetained(values);
+      try {
+        distributor.repeatNewerRetained(values);
+      } catch (RuntimeException e) { // must not hold up the acknowledgements
+        LOG.error("A retained value was not repeated because of an internal error", e);
+      }
       lateRetained.addAndGet((int) -values.stream().filter(value -> !value.isEarly()).count());
     }
     distributor.flush();

@@ -61,7 +61,7 @@ public final class MessageMemory {
   private final ArrayDeque<Waiter> waitersFromMemory = new ArrayDeque<>(0);
   private final ArrayDeque<Waiter> waitersFromStore = new ArrayDeque<>(0);
 
-  // Weak, because no budget counts them once they are released.
+  // Weak references, because no budget counts a released payload.
   private WeakReference<byte[]> lastGiven = new WeakReference<>(new byte[0]);
   private WeakReference<byte[]> lastHeld = lastGiven; // has the same contents
 

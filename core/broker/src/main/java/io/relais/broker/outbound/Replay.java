@@ -211,7 +211,7 @@ public final class Replay {
     }
   }
 
-  /// If not, the replay is woken when it is its turn.
+  /// If this returns false, the replay is woken when memory is available.
   boolean hasMemoryFor(Message message) {
     return outbound.hasMemoryFor(message, Source.STORE);
   }

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time;
 /// [#PAGES_MAX] pages totaling [#BYTES_MAX], and as many bytes in pending queue writes;
-/// [#STEPS_MAX] steps before yielding to other work on the loop. A larger message counts in
-/// [MessageMemory] as a payload that is being sent, and stays only while replays are busy with it.
+/// [#STEPS_MAX] steps before yielding to other work on the loop. A payload above [#BYTES_MAX]
+/// counts in [MessageMemory], and is cached only while a replay is sending it.
 public final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
   static final int PAGE_BYTES = 128 << 10;
@@ -87,10 +87,14 @@ public final class Replays {
 
   public void onTick() {
     if (isUsed) {
-      if (ready.isEmpty() && storingBytes == 0) {
-        shrinkTo(BYTES_MAX);
-      }
+      releaseHugeIfIdle();
       all.forEach(Replay::onTick);
+    }
+  }
+
+  private void releaseHugeIfIdle() {
+    if (ready.isEmpty() && storingBytes == 0) {
+      shrinkTo(BYTES_MAX);
     }
   }
 
@@ -212,6 +216,7 @@ public final class Replays {
               storingBytes -= bytes;
               schedule();
               done.accept(outcome);
+              releaseHugeIfIdle(); // if the store is full, queues need the memory to drain
             });
   }
 }

@@ -159,7 +159,7 @@ public final class Distributor implements Loop.HandOffs {
   /// @param batch in the order of the store
   public void repeatNewerRetained(List<EarlyRetained.Applied> batch) {
     assert loop.inEventLoop();
-    synchronized (first.postingLock) { // no even newer value may get in between
+    synchronized (first.postingLock) { // so that no loop posts a newer value before the repeat
       post();
       for (Message newer : first.earlyRetained.toRepeatAfter(batch)) {
         delivery.begin(newer, loop.nowMillis());
@@ -227,7 +227,7 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Sends the current message before the store gets it. The caller must submit it in this turn.
+  /// Sends the current message before the store gets it. The caller must submit it at once.
   public void distributeEarly(Message message, Route route, ChosenMembers chosen) {
     distribute(route, chosen, true);
     if (message.retain()) {

@@ -26,7 +26,7 @@ public final class EarlyRetained {
     latestByTopic.put(early.topic(), early);
   }
 
-  /// Called when no late message that the store has applied before this one is left to deliver.
+  /// Call this after all late messages that were stored before `early` have been posted.
   public void forget(Message early) {
     latestByTopic.remove(early.topic(), early);
   }
