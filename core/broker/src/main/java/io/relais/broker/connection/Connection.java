@@ -1,5 +1,6 @@
 package io.relais.broker.connection;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.netty.buffer.ByteBuf;
@@ -40,6 +41,7 @@ import io.relais.protocol.PublishView;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.Sender;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -302,31 +304,20 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void onPacket(Session session, Packet packet) throws MalformedPacket {
-    parts.distributor().deliverOwn(); // the client may subscribe to what it has just published
+    parts.distributor().deliverOwn(); // the responses must follow the client's own messages
     switch (packet) {
-      case Packet.Subscribe subscribe -> {
-        var request =
-            new SubscribeRequest(
-                session,
-                subscribe,
-                services.settings(),
-                services.newFilterCheck(),
-                services.store().durable(),
-                parts.devices());
-        reader.pause(PauseReason.ANSWER);
-        request.run(this::answerAndReadOn);
-      }
       case Packet.Unsubscribe unsubscribe -> {
         var request =
             new UnsubscribeRequest(
                 session, unsubscribe, services.remote(), services.rules().rewrites().now());
         reader.pause(PauseReason.ANSWER);
-        request.run(this::answerAndReadOn);
+        request.run(unsuback -> answerAndReadOn(List.of(unsuback)));
       }
       case Packet.Pingreq() -> replies.send(new Packet.Pingresp());
       case Packet.Disconnect said -> onDisconnect(session, said);
       case Packet.Auth auth -> admission.onAuth(auth);
       case Packet.Connect unused -> throw secondConnect();
+      case Packet.Subscribe p -> throw new IllegalStateException("handled by the reader: " + p);
       case Packet.Publish p -> throw new IllegalStateException("handled as a view: " + p);
       case Packet.Puback p -> throw new IllegalStateException("handled as a view: " + p);
       case Packet.Pubrec p -> throw new IllegalStateException("handled as a view: " + p);
@@ -387,9 +378,37 @@ public final class Connection extends ChannelInboundHandlerAdapter
         ReasonCode.PROTOCOL_ERROR, "Only a server may send " + packet.type());
   }
 
-  private void answerAndReadOn(Packet answer) {
+  /// The connection must be open.
+  SubscribeRequest newSubscribeRequest() {
+    return new SubscribeRequest(
+        requireNonNull(claim.session()),
+        services.settings(),
+        services.newFilterCheck(),
+        services.store().durable(),
+        parts.devices());
+  }
+
+  /// Decodes and traces a SUBSCRIBE.
+  Packet.Subscribe readSubscribe(byte[] array, int at, int end) throws MalformedPacket {
+    trace.received(array, at, end);
+    Packet packet = PacketDecoder.decode(replies.version(), Sender.CLIENT, array, at, end);
+    trace.tell(Direction.IN, packet, replies.version(), end - at);
+    return (Packet.Subscribe) packet;
+  }
+
+  void subscribe(SubscribeRequest request) {
+    parts.distributor().deliverOwn(); // the client may subscribe to what it has just published
+    reader.pause(PauseReason.ANSWER);
+    request.run(this::answerAndReadOn);
+  }
+
+  private void answerAndReadOn(List<Packet> answers) {
+    for (Packet answer : answers) {
+      if (life.isOpen()) {
+        replies.answer(answer);
+      }
+    }
     if (life.isOpen()) {
-      replies.answer(answer);
       reader.resume(PauseReason.ANSWER);
     }
   }

@@ -9,10 +9,14 @@ import io.relais.broker.loop.BufferPool;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
 import io.relais.broker.rate.Throttle;
+import io.relais.broker.session.SubscribeRequest;
 import io.relais.protocol.MalformedPacket;
+import io.relais.protocol.Packet;
 import io.relais.protocol.PacketDecoder;
 import io.relais.protocol.PacketType;
+import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.protocol.Sender;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -124,7 +128,7 @@ final class PacketReader {
     }
   }
 
-  /// The only place that catches [MalformedPacket].
+  /// The only place that reports a [MalformedPacket].
   ///
   /// @return the position of the first packet that was not handled
   private int handlePackets(byte[] array, int end) {
@@ -148,8 +152,12 @@ final class PacketReader {
           break;
         }
         loop.counters().increment(Counter.PACKETS_RECEIVED);
-        connection.onPacket(array, at, at + length);
-        at += length;
+        if (isSubscribe(array[at]) && life.isOpen()) {
+          at = handleSubscribes(array, at, length, end);
+        } else {
+          connection.onPacket(array, at, at + length);
+          at += length;
+        }
       }
     } catch (MalformedPacket e) {
       connection.onMalformed(e, array, at, end);
@@ -164,6 +172,47 @@ final class PacketReader {
     }
     readOn();
     return at;
+  }
+
+  /// Handles a SUBSCRIBE together with those that follow it, because each request may have to wait
+  /// for the store. Many clients send one packet for each filter.
+  ///
+  /// @return the position of the first packet that was not handled
+  private int handleSubscribes(byte[] array, int first, int firstLength, int end)
+      throws MalformedPacket {
+    SubscribeRequest request = connection.newSubscribeRequest();
+    int at = first + firstLength;
+    request.add(connection.readSubscribe(array, first, at));
+    for (int length; (length = joiningLength(request, array, at, end)) > 0; at += length) {
+      loop.counters().increment(Counter.PACKETS_RECEIVED);
+      request.add(connection.readSubscribe(array, at, at + length));
+    }
+    connection.subscribe(request);
+    return at;
+  }
+
+  /// @return 0 unless a complete SUBSCRIBE is at this position, and can join the request
+  private int joiningLength(SubscribeRequest request, byte[] array, int at, int end) {
+    if (at == end || !isSubscribe(array[at])) {
+      return 0;
+    }
+    ProtocolVersion version = connection.replies().version();
+    try {
+      int length = PacketDecoder.frameLength(version, array, at, end, packetBytesMax);
+      return length > 0
+              && length <= end - at
+              && PacketDecoder.decode(version, Sender.CLIENT, array, at, at + length)
+                  instanceof Packet.Subscribe following
+              && request.canJoin(following)
+          ? length
+          : 0;
+    } catch (MalformedPacket reportedInItsTurn) {
+      return 0;
+    }
+  }
+
+  private static boolean isSubscribe(byte header) {
+    return (header >> 4 & 15) == PacketType.SUBSCRIBE.number();
   }
 
   /// Refuses a packet by its header, without receiving the rest. Waits briefly for the topic or

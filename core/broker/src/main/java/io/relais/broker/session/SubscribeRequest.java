@@ -19,16 +19,32 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.DurableSubscriptions;
 import io.relais.storage.StoredSubscription;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Handles a SUBSCRIBE: checks each filter, applies the access rules, and adds the subscriptions.
 /// One SUBACK covers all filters, in their order. [MQTT-3.8.4-5]
 ///
-/// Owner: the session's loop.
+/// A request can cover several consecutive packets, so that they wait for the store only once.
+///
+/// Owner: the session's loop. Limits: packets join only up to [#JOINED_FILTERS_MAX] filters.
 public final class SubscribeRequest {
   private static final int REPLAYS_MAX = 16;
+  private static final int JOINED_FILTERS_MAX = 1_000;
+
+  /// The response for one filter.
+  private static final class Result {
+    final Packet.Subscription asked;
+    ReasonCode reason = ReasonCode.UNSPECIFIED_ERROR;
+    @Nullable String why;
+
+    Result(Packet.Subscription asked) {
+      this.asked = asked;
+    }
+  }
 
   private final BrokerSettings settings;
   private final FilterCheck filterCheck;
@@ -36,39 +52,60 @@ public final class SubscribeRequest {
   private final DeviceMemory devices;
   private final Session session;
   private final Client client;
-  private final Packet.Subscribe subscribe;
+  private final List<Packet.Subscribe> packets = new ArrayList<>(1);
   private final int policyVersion; // when the first filter was authorized
-  private final @Nullable ReasonCode[] reasons;
+  private final List<Result> results = new ArrayList<>(); // for the filters of all packets
   private final List<StoredSubscription> wanted = new ArrayList<>();
-  private final List<Integer> places =
-      new ArrayList<>(); // where the reason for each of `wanted` goes
-  private @Nullable String why;
+  private final List<Result> ofWanted = new ArrayList<>();
+  private final Set<String> filtersOfEarlierPackets = new HashSet<>();
+  private boolean hasRefusal;
+  private int newFilters;
+  private int newReplays;
   private int next; // the index in `wanted` of the next filter to authorize
 
-  /// @throws MalformedPacket if the standard requires closing the connection
   public SubscribeRequest(
       Session session,
-      Packet.Subscribe subscribe,
       BrokerSettings settings,
       FilterCheck filterCheck,
       DurableSubscriptions durable,
-      DeviceMemory devices)
-      throws MalformedPacket {
+      DeviceMemory devices) {
     this.settings = settings;
     this.filterCheck = filterCheck;
     this.durable = durable;
     this.devices = devices;
     this.session = session;
     this.client = session.client();
-    this.subscribe = subscribe;
     this.policyVersion = session.status().policyVersion();
-    this.reasons = new ReasonCode[subscribe.subscriptions().size()];
+  }
+
+  /// Whether the packet may be added after the previous one. An invalid packet may not, because the
+  /// earlier packets must get their SUBACKs before it ends the connection.
+  public boolean canJoin(Packet.Subscribe following) {
+    if (results.size() + following.subscriptions().size() > JOINED_FILTERS_MAX) {
+      return false;
+    }
+    packets.getLast().subscriptions().forEach(asked -> filtersOfEarlierPackets.add(asked.filter()));
+    try {
+      for (Packet.Subscription asked : following.subscriptions()) {
+        if (filtersOfEarlierPackets.contains(asked.filter())) {
+          return false;
+        }
+        var unused = parse(asked);
+      }
+      return true;
+    } catch (MalformedPacket reportedInItsTurn) {
+      return false;
+    }
+  }
+
+  /// @throws MalformedPacket if the standard requires closing the connection
+  public void add(Packet.Subscribe subscribe) throws MalformedPacket {
+    packets.add(subscribe);
     int id = subscribe.properties().intValue(Property.SUBSCRIPTION_IDENTIFIER, 0);
-    int fresh = 0;
-    int newReplays = 0;
-    for (int i = 0; i < reasons.length; i++) {
-      Packet.Subscription asked = subscribe.subscriptions().get(i);
-      FilterCheck.Passed passed = check(i, asked);
+    for (Packet.Subscription asked : subscribe.subscriptions()) {
+      var result = new Result(asked);
+      results.add(result);
+      FilterCheck.Passed passed = check(result);
       if (passed == null) {
         continue;
       }
@@ -77,13 +114,15 @@ public final class SubscribeRequest {
           && !session.subscriptions().has(filter)
           && session.subscriptions().replayCount() + ++newReplays > REPLAYS_MAX) {
         refuse(
-            i, ReasonCode.QUOTA_EXCEEDED, "a session can have at most " + REPLAYS_MAX + " replays");
+            result,
+            ReasonCode.QUOTA_EXCEEDED,
+            "a session can have at most " + REPLAYS_MAX + " replays");
         continue;
       }
       if (!session.subscriptions().has(filter)
-          && session.subscriptions().count() + ++fresh > settings.limits().subscriptions()) {
+          && session.subscriptions().count() + ++newFilters > settings.limits().subscriptions()) {
         refuse(
-            i,
+            result,
             ReasonCode.QUOTA_EXCEEDED,
             "the session already has %d subscriptions, which is the limit (limits.subscriptions)"
                 .formatted(settings.limits().subscriptions()));
@@ -91,10 +130,10 @@ public final class SubscribeRequest {
       }
       if (!session.connection().maySubscribe()) {
         session.loop().counters().increment(Counter.RATE_LIMITED_SUBSCRIBES);
-        refuse(i, ReasonCode.QUOTA_EXCEEDED, "the client subscribes too fast (limits.rates)");
+        refuse(result, ReasonCode.QUOTA_EXCEEDED, "the client subscribes too fast (limits.rates)");
         continue;
       }
-      places.add(i);
+      ofWanted.add(result);
       boolean bridged = session.isBridge() && !filter.isShared();
       wanted.add(
           new StoredSubscription(
@@ -120,30 +159,34 @@ public final class SubscribeRequest {
     }
   }
 
-  private FilterCheck.@Nullable Passed check(int place, Packet.Subscription asked)
-      throws MalformedPacket {
+  private static SubscriptionFilter parse(Packet.Subscription asked) throws MalformedPacket {
     SubscriptionFilter filter = parse(asked.filter());
     if (filter.kind() == SubscriptionFilter.Kind.SHARED && asked.noLocal()) {
       throw new MalformedPacket( // [MQTT-3.8.3-4]
           ReasonCode.PROTOCOL_ERROR, "No Local cannot be used with a shared subscription");
     }
-    return switch (filterCheck.of(client, filter, asked.qos(), asked.noLocal())) {
+    return filter;
+  }
+
+  private FilterCheck.@Nullable Passed check(Result result) throws MalformedPacket {
+    Packet.Subscription asked = result.asked;
+    return switch (filterCheck.of(client, parse(asked), asked.qos(), asked.noLocal())) {
       case FilterCheck.Passed passed -> passed;
       case FilterCheck.Refused(ReasonCode reason, String because) -> {
-        refuse(place, reason, because);
+        refuse(result, reason, because);
         yield null;
       }
     };
   }
 
-  private void refuse(int place, ReasonCode reason, String because) {
-    noteRefusal(subscribe.subscriptions().get(place).filter(), "subscription-refused", because);
-    reasons[place] = reason;
-    why = because;
+  private void refuse(Result result, ReasonCode reason, String because) {
+    noteRefusal(result.asked.filter(), "subscription-refused", because);
+    result.reason = reason;
+    result.why = because;
   }
 
-  /// @param done gets the SUBACK, on the loop
-  public void run(Consumer<Packet> done) {
+  /// @param done gets a SUBACK for each packet, on the loop
+  public void run(Consumer<List<Packet>> done) {
     Policy policy = session.status().policy();
     while (next < wanted.size()) {
       StoredSubscription subscription = wanted.get(next);
@@ -169,7 +212,7 @@ public final class SubscribeRequest {
       }
     }
     if (wanted.isEmpty()) {
-      done.accept(suback());
+      done.accept(subacks());
       return;
     }
     session
@@ -179,15 +222,15 @@ public final class SubscribeRequest {
             policyVersion,
             made -> {
               for (int i = 0; i < made.size(); i++) {
-                reasons[places.get(i)] = made.get(i);
+                ofWanted.get(i).reason = made.get(i);
                 if (made.get(i) == ReasonCode.QUOTA_EXCEEDED) {
-                  refuse(places.get(i), made.get(i), refused(wanted.get(i).filter()));
+                  refuse(ofWanted.get(i), made.get(i), refused(wanted.get(i).filter()));
                 }
               }
               if (policyVersion != session.status().policyVersion()) {
                 session.requestRecheck(true); // an earlier recheck did not include these filters
               }
-              done.accept(suback());
+              done.accept(subacks());
             });
   }
 
@@ -212,14 +255,13 @@ public final class SubscribeRequest {
       next++;
       return true;
     }
-    int place = places.get(next);
-    places.subList(next, next + 1).clear();
+    Result result = ofWanted.remove(next);
     noteRefusal(
         wanted.remove(next).filter().text(),
         "subscription-not-authorized",
         "the access rules must allow every topic that this filter matches");
-    reasons[place] = ReasonCode.NOT_AUTHORIZED;
-    why = "this client is not allowed to subscribe to this filter";
+    result.reason = ReasonCode.NOT_AUTHORIZED;
+    result.why = "this client is not allowed to subscribe to this filter";
     return true;
   }
 
@@ -234,28 +276,38 @@ public final class SubscribeRequest {
   /// Many clients ignore their SUBACK, so the device list shows the first refusal.
   private void noteRefusal(String filter, String reason, String detail) {
     Loop loop = session.loop();
-    if (why == null && devices.wantsRefusedMessage()) {
+    if (!hasRefusal && devices.wantsRefusedMessage()) {
       devices.onRefusedMessage(client, loop.nowMillis(), filter, reason, detail);
     }
+    hasRefusal = true;
   }
 
-  private Packet suback() {
+  private List<Packet> subacks() {
+    List<Packet> subacks = new ArrayList<>(packets.size());
+    int start = 0;
+    for (Packet.Subscribe packet : packets) {
+      int end = start + packet.subscriptions().size();
+      subacks.add(suback(packet.packetId(), results.subList(start, end)));
+      start = end;
+    }
+    return subacks;
+  }
+
+  private Packet suback(int packetId, List<Result> ofPacket) {
     ProtocolVersion version = client.version();
-    List<ReasonCode> all = new ArrayList<>(reasons.length);
-    boolean failed = false;
-    for (int i = 0; i < reasons.length; i++) {
-      ReasonCode known = reasons[i];
-      ReasonCode reason = known == null ? ReasonCode.UNSPECIFIED_ERROR : known;
+    List<ReasonCode> reasons = new ArrayList<>(ofPacket.size());
+    String why = null;
+    for (Result result : ofPacket) {
       // In 3.1, SUBACK has no code for an error. So it grants the subscription, but nothing is
       // delivered.
-      boolean saysGranted = version == ProtocolVersion.MQTT_3_1 && reason.isError();
-      all.add(saysGranted ? ReasonCode.granted(subscribe.subscriptions().get(i).qos()) : reason);
-      failed |= all.getLast().isError();
+      boolean saysGranted = version == ProtocolVersion.MQTT_3_1 && result.reason.isError();
+      reasons.add(saysGranted ? ReasonCode.granted(result.asked.qos()) : result.reason);
+      why = result.why == null ? why : result.why;
     }
     Properties properties =
-        failed && version.isV5() && why != null
+        version.isV5() && why != null
             ? Properties.builder().add(Property.REASON_STRING, why).build()
             : Properties.NONE;
-    return new Packet.Suback(subscribe.packetId(), properties, all);
+    return new Packet.Suback(packetId, properties, reasons);
   }
 }
