@@ -24,11 +24,14 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.RawUnixChannelOption;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.IntBuffer;
 import java.nio.channels.spi.SelectorProvider;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,6 +41,7 @@ public final class Sockets {
   // The numbers of Linux.
   private static final int SOL_SOCKET = 1;
   private static final int SO_BINDTODEVICE = 25;
+  private static final int SO_MEMINFO = 55;
   private static final int IPPROTO_IPV6 = 41;
   private static final int IPV6_V6ONLY = 26;
 
@@ -124,6 +128,27 @@ public final class Sockets {
       return false;
     }
     return tcp.tcpInfo().backoff() > 0;
+  }
+
+  /// About how many bytes the socket would accept at once; 0 if this channel cannot tell.
+  public static int sendRoomBytes(Channel channel) {
+    if (!(channel instanceof UnixChannel) || !channel.isActive()) {
+      return 0;
+    }
+    IntBuffer info;
+    try {
+      info =
+          channel
+              .config()
+              .getOption(new RawUnixChannelOption("SO_MEMINFO", SOL_SOCKET, SO_MEMINFO, 24))
+              .order(ByteOrder.nativeOrder())
+              .asIntBuffer();
+    } catch (ChannelException notSupported) {
+      return 0; // before Linux 4.12, and in some sandboxes
+    }
+    int limit = info.get(3); // SK_MEMINFO_SNDBUF
+    int used = Math.max(info.get(2), info.get(5)); // WMEM_ALLOC of Unix sockets, WMEM_QUEUED of TCP
+    return Math.max(0, limit - used) / 8 * 7; // the kernel's overhead counts too
   }
 
   static SocketAddress unixAddress(EventLoopGroup acceptor, String path) {

@@ -3,20 +3,21 @@ package io.relais.broker.loop;
 import io.relais.broker.loop.SharedBudget.Share;
 import io.relais.storage.Message;
 import java.lang.ref.WeakReference;
-import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 
 /// The access of one loop to the node's memory for messages. A message counts once, however many
 /// sessions hold it. The memory has two uses:
 ///
 /// - Messages *wait* in backlogs. When the budget is full, [BacklogEviction] drops some.
 /// - Large payloads are being *sent* in slices. These cannot be dropped, so a session must wait
-///   before it begins another one while they use too much of the budget.
+///   before it begins another one while they use too much of the budget. Slow clients can hold
+///   their payloads for long, so room is left for smaller payloads and for fast clients.
 ///
 /// Owner: the loop.
 public final class MessageMemory {
@@ -35,31 +36,21 @@ public final class MessageMemory {
     void onUnlisted();
   }
 
-  /// Where a large payload comes from.
-  public enum Source {
-    /// It is in memory anyway.
-    MEMORY(6),
-    /// It can be read again later, so it leaves room for live messages.
-    STORE(4);
+  /// A session that sends large payloads.
+  public interface Sender {
+    /// Whether the socket would accept this many bytes at once, so that they hold no memory.
+    boolean socketTakes(int bytes);
 
-    /// The part of the budget that payloads may use while they are sent.
-    private final int eighths;
-
-    Source(int eighths) {
-      this.eighths = eighths;
-    }
+    /// There is room for the payload that the session has been waiting to send.
+    void onRoomToSend();
   }
-
-  /// @param resume returns false if the session has ended
-  private record Waiter(int payloadBytes, BooleanSupplier resume) {}
 
   private final Share budget;
   private final LargePayloads payloads;
   private final BacklogEviction eviction;
   private final Executor loop;
   private final Set<Backlog> backlogs = new HashSet<>();
-  private final ArrayDeque<Waiter> waitersFromMemory = new ArrayDeque<>(0);
-  private final ArrayDeque<Waiter> waitersFromStore = new ArrayDeque<>(0);
+  private final Map<Sender, Integer> waiters = new LinkedHashMap<>(); // with the payload's size
 
   // Weak references, because no budget counts a released payload.
   private WeakReference<byte[]> lastGiven = new WeakReference<>(new byte[0]);
@@ -133,6 +124,11 @@ public final class MessageMemory {
     return excessBytes() > 0;
   }
 
+  /// Whether messages may soon be dropped.
+  boolean isNearlyFull() {
+    return budget.usedBytes() > budget.bytesMax() / 4 * 3;
+  }
+
   /// Waiting messages can always use an eighth of the budget, even next to a huge payload.
   private long excessBytes() {
     long excess = budget.usedBytes() - budget.bytesMax();
@@ -174,26 +170,37 @@ public final class MessageMemory {
 
   // ---- payloads that are sent in slices
 
-  /// Whether any payload may begin to be sent.
-  public boolean hasRoomToSend(Source source) {
-    return roomToSend(source) > 0;
+  /// Whether a payload of this size may begin to be sent to any client.
+  public boolean hasRoomToSend(int payloadBytes) {
+    return fits(payloadBytes, payloads.sendingBytes());
   }
 
-  private long roomToSend(Source source) {
-    return budget.bytesMax() / 8 * source.eighths - payloads.sendingBytes();
+  /// Beyond half of the budget, the payloads of one size leave room for seven more, which smaller
+  /// payloads can use.
+  private boolean fits(int payloadBytes, long sendingBytes) {
+    return sendingBytes < budget.bytesMax() / 2
+        || sendingBytes + 8L * payloadBytes <= budget.bytesMax() / 4 * 3;
   }
 
-  /// Whether this payload may begin to be sent.
-  public boolean hasRoomToSend(byte[] payload, Source source) {
-    return hasRoomToSend(source) || payloads.isBeingSent(payload);
+  private boolean fits(int payloadBytes, long sendingBytes, Sender sender) {
+    return fits(payloadBytes, sendingBytes)
+        || sendingBytes + payloadBytes <= budget.bytesMax() / 8 * 7
+            && sender.socketTakes(payloadBytes);
   }
 
-  /// Resumes a session when it is its turn to send a payload.
-  ///
-  /// @param resume returns false if the session has ended
-  public void awaitRoomToSend(int payloadBytes, Source source, BooleanSupplier resume) {
-    (source == Source.STORE ? waitersFromStore : waitersFromMemory)
-        .add(new Waiter(payloadBytes, resume));
+  /// Whether a session may begin to send this payload. If not, it gets [Sender#onRoomToSend] later.
+  public boolean requestToSend(byte[] payload, Sender sender) {
+    if (fits(payload.length, payloads.sendingBytes(), sender) || payloads.isBeingSent(payload)) {
+      waiters.replace(sender, payload.length, 0); // its wait ends with the next tick
+      return true;
+    }
+    waiters.merge(sender, payload.length, Math::min);
+    return false;
+  }
+
+  /// The session has ended.
+  public void forget(Sender sender) {
+    waiters.remove(sender);
   }
 
   /// For a sender that retries by itself. Stalled clients lose their payloads only on demand.
@@ -203,7 +210,8 @@ public final class MessageMemory {
 
   /// Whether any loop has a session that waits for its turn to send.
   boolean isRoomWanted(long nowMillis) {
-    return nowMillis - payloads.wantedAtMillis() < WANTED_MILLIS && !hasRoomToSend(Source.STORE);
+    return nowMillis - payloads.wantedAtMillis() < WANTED_MILLIS
+        && payloads.sendingBytes() >= budget.bytesMax() / 2;
   }
 
   /// @return the array that the caller must send instead, and later pass to [#endSending]
@@ -216,9 +224,10 @@ public final class MessageMemory {
   }
 
   void onTick(long nowMillis) {
-    resume(waitersFromMemory, Source.MEMORY);
-    resume(waitersFromStore, Source.STORE);
-    if (!waitersFromMemory.isEmpty() || !waitersFromStore.isEmpty()) {
+    if (!waiters.isEmpty()) {
+      resumeWaiters();
+    }
+    if (!waiters.isEmpty()) {
       payloads.onRoomWanted(nowMillis);
     }
     for (Iterator<Backlog> listed = backlogs.iterator(); listed.hasNext(); ) {
@@ -232,12 +241,14 @@ public final class MessageMemory {
 
   /// Resumes only as many sessions as this loop's part of the room suffices for, because each of
   /// the others would read its payload in vain.
-  private void resume(ArrayDeque<Waiter> waiters, Source source) {
-    long room = Math.ceilDiv(roomToSend(source), loops());
-    for (int left = waiters.size(); left > 0 && room > 0; left--) {
-      Waiter next = waiters.remove();
-      if (next.resume.getAsBoolean()) {
-        room -= next.payloadBytes;
+  private void resumeWaiters() {
+    long sendingBytes = payloads.sendingBytes();
+    for (Sender sender : List.copyOf(waiters.keySet())) {
+      Integer bytes = waiters.get(sender);
+      if (bytes != null && (bytes == 0 || fits(bytes, sendingBytes, sender))) {
+        sendingBytes += (long) bytes * loops();
+        waiters.remove(sender);
+        sender.onRoomToSend();
       }
     }
   }

@@ -203,6 +203,11 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
         && (payloadBytes >= SLICE_BYTES || budgets.directMemory().isScarce());
   }
 
+  /// Whether the socket would accept the collected packets and this many more bytes at once.
+  public boolean socketTakes(int bytes) {
+    return !hasUnsent() && Sockets.sendRoomBytes(channel) - end >= bytes;
+  }
+
   /// Sends the collected packets, and then as many of these bytes as the socket accepts at once.
   ///
   /// @return the number of accepted bytes. The caller must pass the rest to [#sendInSlices]

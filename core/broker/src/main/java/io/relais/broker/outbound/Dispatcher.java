@@ -5,7 +5,6 @@ import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.loop.MessageMemory;
-import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.routing.RemoteMembers;
 import io.relais.broker.routing.SharedGroup;
@@ -402,7 +401,8 @@ final class Dispatcher {
   /// Large messages stay in the store while members could not begin to send them.
   private boolean mustWaitForMemory(Message message) {
     MessageMemory memory = loop.budgets().messages();
-    if (message.payload().length < Outbox.SLICE_BYTES || memory.hasRoomToSend(Source.STORE)) {
+    int bytes = message.payload().length;
+    if (bytes < Outbox.SLICE_BYTES || memory.hasRoomToSend(bytes)) {
       return false;
     }
     memory.onRoomWanted(loop.nowMillis());

@@ -6,7 +6,7 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBudgets;
-import io.relais.broker.loop.MessageMemory.Source;
+import io.relais.broker.loop.MessageMemory;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.outbound.Backlog.Waiting;
 import io.relais.broker.outbound.Window.Sent;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the session's loop. Any thread may call [#load()] and [#holdsBack]. Limits: the client's
 /// receive maximum, and those of the types above.
-public final class Outbound implements Subscriber {
+public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   private final SessionStatus session;
   private final ConnectionControl connection;
@@ -134,6 +134,7 @@ public final class Outbound implements Subscriber {
   ///
   /// @return for each shared group, the messages that other members should get, in order
   public Map<SubscriptionFilter, List<Message>> end() {
+    budgets.messages().forget(this);
     groupMember.end();
     queue.end();
     retained.end();
@@ -317,36 +318,38 @@ public final class Outbound implements Subscriber {
         && (qos == 0 || queue.waiting() == 0 && flow.hasRoom());
   }
 
-  /// Whether no message can be sent at the moment, whatever its QoS.
+  /// Whether reading messages from the store would be useless at the moment.
   boolean isBlocked() {
     return waitsForMemory || out.isBlocked();
   }
 
   /// Whether the node has memory for sending this message. If not, the session [#isBlocked] until
   /// it is its turn.
-  boolean hasMemoryFor(Message message, Source source) {
+  boolean hasMemoryFor(Message message) {
     byte[] payload = message.payload();
-    if (!out.slices(payload.length) || budgets.messages().hasRoomToSend(payload, source)) {
+    if (!out.slices(payload.length) || budgets.messages().requestToSend(payload, this)) {
       return true;
     }
-    if (!waitsForMemory) {
-      waitsForMemory = true;
-      budgets.messages().awaitRoomToSend(payload.length, source, this::onMemoryTurn);
-    }
+    waitsForMemory = true;
     return false;
   }
 
   /// Copies the payload only if memory is short.
   private boolean hasMemoryFor(Delivery delivery) {
     return !out.slices(delivery.payloadBytes())
-        || budgets.messages().hasRoomToSend(Source.MEMORY)
-        || hasMemoryFor(delivery.message(), Source.MEMORY);
+        || budgets.messages().hasRoomToSend(delivery.payloadBytes())
+        || hasMemoryFor(delivery.message());
   }
 
-  private boolean onMemoryTurn() {
+  @Override
+  public boolean socketTakes(int bytes) {
+    return out.socketTakes(bytes);
+  }
+
+  @Override
+  public void onRoomToSend() {
     waitsForMemory = false;
     drain();
-    return session.isOpen();
   }
 
   /// Sends a message of a stream that does not go through the session's queue.
@@ -381,13 +384,13 @@ public final class Outbound implements Subscriber {
     if (qos == 0 && delivery.retain() && firstWaiting() < endOfWaiting()) {
       retained.onOvertaking(delivery.message());
     }
-    if (backlog.isEmpty(0) && !isBlocked() && hasMemoryFor(delivery)) {
-      if (qos == 0) {
-        return writer.send(delivery, 0, retain, false, 0, ids);
-      }
-      if (backlog.isEmpty(1) && flow.hasRoom()) {
-        return sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
-      }
+    if (backlog.isEmpty(0)
+        && !out.isBlocked()
+        && (qos == 0 || backlog.isEmpty(1) && flow.hasRoom())
+        && hasMemoryFor(delivery)) {
+      return qos == 0
+          ? writer.send(delivery, 0, retain, false, 0, ids)
+          : sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
     }
     long now = loop.nowMillis();
     // Pacing alone must not cause drops, so the backlog limit grows by the withheld slots.
@@ -465,9 +468,9 @@ public final class Outbound implements Subscriber {
   private boolean canSendOldest(int qos) {
     Waiting oldest = backlog.oldest(qos);
     return oldest != null
-        && (qos == 0 || flow.hasRoom())
-        && !isBlocked()
-        && hasMemoryFor(oldest.message(), Source.MEMORY);
+        && (qos == 0 || backlog.isEmpty(0) && flow.hasRoom())
+        && !out.isBlocked()
+        && hasMemoryFor(oldest.message());
   }
 
   /// [MQTT-3.3.2-5]

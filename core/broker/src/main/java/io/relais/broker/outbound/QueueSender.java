@@ -4,7 +4,6 @@ import io.relais.broker.BrokerSettings;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.broker.loop.Outbox;
 import io.relais.broker.outbound.Window.Sent;
 import io.relais.broker.outbound.Window.State;
@@ -207,7 +206,7 @@ final class QueueSender implements Loop.Buffered {
       }
       return false;
     }
-    if (verdict != Verdict.DENY && !outbound.hasMemoryFor(message, Source.STORE)) {
+    if (verdict != Verdict.DENY && !outbound.hasMemoryFor(message)) {
       return false;
     }
     next = sequence + 1;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.count.Counter;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.broker.routing.Subscription;
 import io.relais.protocol.Property;
 import io.relais.protocol.SubscriptionFilter;
@@ -213,7 +212,7 @@ public final class Replay {
 
   /// If this returns false, the replay is woken when memory is available.
   boolean hasMemoryFor(Message message) {
-    return outbound.hasMemoryFor(message, Source.STORE);
+    return outbound.hasMemoryFor(message);
   }
 
   private boolean isWanted(Message message) {

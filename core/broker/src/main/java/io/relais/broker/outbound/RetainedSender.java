@@ -4,7 +4,6 @@ import io.relais.broker.access.ByteBudget;
 import io.relais.broker.client.SessionStatus;
 import io.relais.broker.forwarding.RemoteNodes;
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
@@ -282,7 +281,7 @@ public final class RetainedSender {
         continue;
       }
       if (!loop.budgets().messages().hasPlenty()
-          && !(outbound.isReadyFor(qos) && outbound.hasMemoryFor(message, Source.STORE))) {
+          && !(outbound.isReadyFor(qos) && outbound.hasMemoryFor(message))) {
         awaitedQos = qos;
         pageMessages = Math.min(Command.RETAINED_PAGE, 2 * i + 2);
         return i == 0 ? scan : scan.from(messages.get(i - 1).topic(), scan.part);

@@ -2,7 +2,6 @@ package io.relais.broker.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.broker.loop.MessageMemory.Source;
 import io.relais.storage.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -157,28 +156,71 @@ class MessageMemoryTest {
     assertThat(session.waiting).hasSize(11);
   }
 
-  @Test
-  void stored_payloads_wait_for_their_turn_unless_they_are_being_sent_anyway() {
-    MessageMemory memory = newLoop();
-    List<byte[]> sending = new ArrayList<>();
-    for (int i = 0; memory.hasRoomToSend(Source.STORE); i++) {
-      sending.add(memory.beginSending(payload(MEBIBYTE, i)));
+  private static final class Client implements MessageMemory.Sender {
+    int socketRoomBytes;
+    int turns;
+
+    @Override
+    public boolean socketTakes(int bytes) {
+      return bytes <= socketRoomBytes;
     }
+
+    @Override
+    public void onRoomToSend() {
+      turns++;
+    }
+  }
+
+  private static List<byte[]> sendToSlowClients(MessageMemory memory, int payloadBytes) {
+    List<byte[]> sending = new ArrayList<>();
+    for (int i = 0; memory.hasRoomToSend(payloadBytes); i++) {
+      sending.add(memory.beginSending(payload(payloadBytes, i)));
+    }
+    return sending;
+  }
+
+  @Test
+  void payloads_wait_for_their_turn_unless_they_are_being_sent_anyway() {
+    MessageMemory memory = newLoop();
+    List<byte[]> sending = sendToSlowClients(memory, MEBIBYTE);
     assertThat(sending).hasSize(4);
-    assertThat(memory.hasRoomToSend(payload(MEBIBYTE, 0), Source.STORE)).isTrue();
-    assertThat(memory.hasRoomToSend(payload(MEBIBYTE, 9), Source.STORE)).isFalse();
-    assertThat(memory.hasRoomToSend(payload(MEBIBYTE, 9), Source.MEMORY)).isTrue();
-    List<String> resumed = new ArrayList<>();
-    memory.awaitRoomToSend(MEBIBYTE, Source.STORE, () -> false);
-    memory.awaitRoomToSend(MEBIBYTE, Source.STORE, () -> resumed.add("first"));
-    memory.awaitRoomToSend(MEBIBYTE, Source.STORE, () -> resumed.add("second"));
+    assertThat(memory.requestToSend(payload(MEBIBYTE, 0), new Client())).isTrue();
+    List<Client> waiting = Stream.generate(Client::new).limit(3).toList();
+    waiting.forEach(
+        client -> assertThat(memory.requestToSend(payload(MEBIBYTE, 9), client)).isFalse());
+    memory.forget(waiting.getFirst());
     memory.onTick(10_000);
-    assertThat(resumed).isEmpty();
+    assertThat(waiting).extracting(client -> client.turns).containsExactly(0, 0, 0);
     assertThat(memory.isRoomWanted(10_000)).isTrue();
 
     memory.endSending(sending.getFirst());
     memory.onTick(10_250);
 
-    assertThat(resumed).containsExactly("first");
+    assertThat(waiting).extracting(client -> client.turns).containsExactly(0, 1, 0);
+  }
+
+  @Test
+  void slow_downloads_leave_room_for_smaller_payloads() {
+    MessageMemory memory = newLoop();
+    sendToSlowClients(memory, MEBIBYTE);
+
+    assertThat(memory.requestToSend(payload(200_000, 9), new Client())).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100_000, MEBIBYTE})
+  void slow_downloads_leave_room_for_a_client_whose_socket_takes_the_payload(int payloadBytes) {
+    MessageMemory memory = newLoop();
+    sendToSlowClients(memory, payloadBytes);
+    var slow = new Client();
+    var fast = new Client();
+    assertThat(memory.requestToSend(payload(payloadBytes, -1), slow)).isFalse();
+    assertThat(memory.requestToSend(payload(payloadBytes, -2), fast)).isFalse();
+
+    fast.socketRoomBytes = payloadBytes;
+    memory.onTick(10_000);
+
+    assertThat(List.of(slow.turns, fast.turns)).containsExactly(0, 1);
+    assertThat(memory.requestToSend(payload(payloadBytes, -2), fast)).isTrue();
   }
 }

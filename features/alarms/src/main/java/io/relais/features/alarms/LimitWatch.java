@@ -52,7 +52,9 @@ final class LimitWatch {
             counts.applyAsLong(Counter.DROPPED_QUEUE_FULL)
                 + counts.applyAsLong(Counter.DROPPED_SLOW_CONSUMER),
             "messages were dropped or refused, because a queue is full; find its client among the"
-                + " dropped messages, or raise this setting and limits.queue-bytes"),
+                + " dropped messages, or raise this setting and limits.queue-bytes. If the queue"
+                + " is below both limits, the memory for waiting messages is full, and the node needs"
+                + " a larger heap"),
         new LimitCount(
             "limits.store-bytes",
             counts.applyAsLong(Counter.DROPPED_STORE_FULL),
