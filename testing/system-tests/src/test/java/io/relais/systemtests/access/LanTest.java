@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class LanTest {
   }
 
   @Test
+  @Tag("tools")
   void it_tells_the_next_steps_and_why_devices_are_refused(@TempDir Path data) throws IOException {
     Path password = data.resolve("admin-password");
     try (ServerProcess node = start(data)) {

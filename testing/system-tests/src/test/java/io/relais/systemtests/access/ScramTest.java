@@ -325,6 +325,7 @@ class ScramTest {
   }
 
   @Test
+  @Tag("tools")
   void a_certificate_that_gives_the_user_name_allows_no_other_user() throws Exception {
     Certificates made = Certificates.make(folder); // the client uses the one of the server
     relais.restart(

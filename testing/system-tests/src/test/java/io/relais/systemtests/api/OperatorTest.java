@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class OperatorTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("tools")
   void users_and_rules_move_to_the_store_and_the_log_changes_while_it_runs() throws IOException {
     Path users =
         Files.writeString(folder.resolve("users"), "ann:" + Passwords.hash("her password"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,12 +14,14 @@ class FirstAttemptTest {
   @TempDir private Path home;
 
   @Test
+  @Tag("tools")
   void a_missing_ssh_client_is_named() {
     assertThat(failedDryRun(home.toString()))
         .contains("the manager needs the program ssh on this machine");
   }
 
   @Test
+  @Tag("tools")
   void a_failed_dry_run_does_not_suggest_a_real_installation() throws IOException {
     Path ssh =
         Files.writeString(

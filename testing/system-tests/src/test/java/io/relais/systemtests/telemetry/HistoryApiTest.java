@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +133,7 @@ class HistoryApiTest {
   }
 
   @Test
+  @Tag("faults")
   void ten_thousand_series_arrive_at_qos_0() {
     MqttSocket client = client();
 

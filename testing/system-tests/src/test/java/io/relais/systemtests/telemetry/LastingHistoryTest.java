@@ -127,6 +127,7 @@ class LastingHistoryTest {
   }
 
   @Test
+  @Tag("tools")
   void a_check_of_the_data_directory_reads_the_history() throws IOException {
     try (EmbeddedRelais relais = start("telemetry.history.retention=never");
         Api api = Api.ready(relais, Api.PASSWORD)) {
