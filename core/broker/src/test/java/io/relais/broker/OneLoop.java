@@ -367,6 +367,19 @@ public final class OneLoop implements AutoCloseable {
         .isTrue();
   }
 
+  /// Lets a slow client hold a payload that is being sent.
+  ///
+  /// @return ends that download
+  public Runnable sendElsewhere(int payloadBytes) {
+    MessageMemory memory = parts.budgets().messages();
+    byte[] payload = memory.beginSending(new byte[payloadBytes]);
+    return () -> memory.endSending(payload);
+  }
+
+  public void tick() {
+    loop.onTick();
+  }
+
   public long heldMessageBytes() {
     loop.onTick();
     return parts.budgets().ofNode().usage().messages();

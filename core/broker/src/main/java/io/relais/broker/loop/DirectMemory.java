@@ -20,8 +20,7 @@ final class DirectMemory {
   /// A client that accepts nothing for this long has stopped reading.
   static final long STOPPED_MILLIS = 2_000;
 
-  /// The same for a client that only makes others wait for [MessageMemory], which is less urgent
-  /// until their messages are about to be dropped.
+  /// The same for a client that only makes others wait for [MessageMemory], which is less urgent.
   static final long STALLED_MILLIS = 10_000;
 
   /// A client with unsent output.
@@ -91,7 +90,7 @@ final class DirectMemory {
       boolean mustShrink = wasFull && bytesOfLoop > budget.bytesMax() / 4 * 3 / messages.loops();
       boolean blocksOutput = isNearlyFull() && (mustShrink || idle.millis >= STOPPED_MILLIS);
       boolean blocksPayloads =
-          idle.millis >= (messages.isNearlyFull() ? STOPPED_MILLIS : STALLED_MILLIS)
+          idle.millis >= STALLED_MILLIS
               && idle.reader.holdsPayload()
               && messages.isRoomWanted(nowMillis);
       if (blocksOutput || blocksPayloads) {

@@ -124,11 +124,6 @@ public final class MessageMemory {
     return excessBytes() > 0;
   }
 
-  /// Whether messages may soon be dropped.
-  boolean isNearlyFull() {
-    return budget.usedBytes() > budget.bytesMax() / 4 * 3;
-  }
-
   /// Waiting messages can always use an eighth of the budget, even next to a huge payload.
   private long excessBytes() {
     long excess = budget.usedBytes() - budget.bytesMax();
@@ -175,8 +170,8 @@ public final class MessageMemory {
     return fits(payloadBytes, payloads.sendingBytes());
   }
 
-  /// Beyond half of the budget, the payloads of one size leave room for seven more, which smaller
-  /// payloads can use.
+  /// Beyond half of the budget, a payload needs room for eight of its size. So a flood of equally
+  /// large payloads leaves room for smaller ones.
   private boolean fits(int payloadBytes, long sendingBytes) {
     return sendingBytes < budget.bytesMax() / 2
         || sendingBytes + 8L * payloadBytes <= budget.bytesMax() / 4 * 3;

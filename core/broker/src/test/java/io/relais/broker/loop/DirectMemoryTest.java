@@ -79,7 +79,7 @@ class DirectMemoryTest {
 
   @Test
   void a_stalled_client_loses_its_payload_only_when_another_session_waits_for_the_memory() {
-    var _ = budgets.messages().beginSending(new byte[BUDGET_BYTES / 4]);
+    var _ = budgets.messages().beginSending(new byte[BUDGET_BYTES]);
     add("stalled", 1, DirectMemory.STALLED_MILLIS, true);
     add("without a payload", 1, DirectMemory.STALLED_MILLIS, false);
     add("slow", 1, DirectMemory.STALLED_MILLIS - 1, true);
@@ -87,18 +87,6 @@ class DirectMemoryTest {
     assertThat(crowdedOut).isEmpty();
 
     budgets.messages().onRoomWanted(NOW_MILLIS);
-    memory.onTick(NOW_MILLIS);
-
-    assertThat(crowdedOut).containsExactly("stalled");
-  }
-
-  @Test
-  void a_stalled_client_loses_its_payload_sooner_if_messages_are_about_to_be_dropped() {
-    var _ = budgets.messages().beginSending(new byte[BUDGET_BYTES / 2]);
-    add("stalled", 1, DirectMemory.STOPPED_MILLIS, true);
-    add("slow", 1, DirectMemory.STOPPED_MILLIS - 1, true);
-    budgets.messages().onRoomWanted(NOW_MILLIS);
-
     memory.onTick(NOW_MILLIS);
 
     assertThat(crowdedOut).containsExactly("stalled");
