@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 /// When checkpoints are due, which depends on neither the storage nor the thread.
 class CheckpointKeeperTest {
   private final ManualClock clock = new ManualClock();
+
+  @SuppressWarnings("NullAway")
   private final CheckpointKeeper keeper =
       new CheckpointKeeper(null, Map::of, null, () -> {}, null, clock);
 

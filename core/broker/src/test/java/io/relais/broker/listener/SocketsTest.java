@@ -38,7 +38,7 @@ class SocketsTest {
               .channel();
       assertThat(Sockets.sendRoomBytes(channel)).isBetween(BUFFER_BYTES, 2 * BUFFER_BYTES);
 
-      channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[10 * BUFFER_BYTES]));
+      var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[10 * BUFFER_BYTES]));
 
       assertThat(loops.submit(() -> Sockets.sendRoomBytes(channel)).get())
           .isLessThan(BUFFER_BYTES / 2);
