@@ -3,7 +3,6 @@ package io.relais.broker.outbound;
 import static java.util.stream.Collectors.toCollection;
 
 import io.relais.broker.loop.Loop;
-import io.relais.broker.loop.MessageMemory;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import io.relais.storage.StreamBlock;
