@@ -126,8 +126,10 @@ class OrderAcrossLoopsTest {
 
   private static Map<String, String> lastValues(MqttSocket subscriber) {
     Map<String, String> values = new HashMap<>();
-    for (Packet.Publish message; !(message = subscriber.expectPublish()).topic().equals(END); ) {
+    Packet.Publish message = subscriber.expectPublish();
+    while (!message.topic().equals(END)) {
       values.put(message.topic(), text(message));
+      message = subscriber.expectPublish();
     }
     return values;
   }
