@@ -135,6 +135,7 @@ public final class Peers implements PeerView, AutoCloseable {
   private final HostResolver resolver;
   private final PeerChecks checks;
   private final ServerSocket server;
+  private final Thread acceptor;
   private final LinkBus bus;
   private final EntryLinks entryLinks = new EntryLinks(this);
   private final PeerLogLinks logLinks = new PeerLogLinks(this);
@@ -195,7 +196,7 @@ public final class Peers implements PeerView, AutoCloseable {
           e);
     }
     setMembers(addresses);
-    Threads.light().name("relais-peers").start(this::accept);
+    acceptor = Threads.light().name("relais-peers").start(this::accept);
   }
 
   /// Starts to talk to new members, and disconnects those that were removed. Does not wait.
@@ -683,10 +684,22 @@ public final class Peers implements PeerView, AutoCloseable {
     } catch (IOException e) {
       LOG.debug("The listener for other nodes did not close cleanly: {}", e.toString());
     }
+    awaitAcceptor();
     wakes.values().forEach(Semaphore::release);
     bus.close();
     entryLinks.close();
     watched.forEach(Peers::close);
     guests.close();
+  }
+
+  /// The address stays in use until the thread that waits in `accept` has woken up.
+  private void awaitAcceptor() {
+    try {
+      if (!acceptor.join(Duration.ofSeconds(10))) {
+        LOG.warn("The listener for other nodes did not close within 10 seconds");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

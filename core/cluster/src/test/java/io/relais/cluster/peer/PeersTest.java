@@ -132,6 +132,17 @@ class PeersTest {
     assertThat(isClosed(strangers.getLast(), 1)).isFalse();
   }
 
+  /// A node that joins a cluster again closes its listener and opens a new one.
+  @Test
+  void the_address_is_free_as_soon_as_a_node_has_closed() throws IOException {
+    for (int i = 0; i < 100; i++) {
+      try (var second = new Peers("n2", others, members, null, new Duties())) {
+        assertThat(second.about("n1")).isEmpty();
+      }
+      new ServerSocket(others.getPort(), 1, others.getAddress()).close();
+    }
+  }
+
   @Test
   void a_node_sends_entries_on_one_connection() throws Exception {
     for (int i = 0; i < 2; i++) {
