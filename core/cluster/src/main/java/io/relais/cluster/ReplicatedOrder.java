@@ -21,6 +21,7 @@ import io.relais.storage.StoreLimits;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicatedOrder implements Order {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedOrder.class);
   private static final int ENTRIES_WAITING_MAX = 64;
-  private static final int BYTES_WAITING_MAX = 32 << 20; // more than the largest entry
+  private static final int BYTES_WAITING_MAX = 8 << 20;
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(2);
@@ -87,7 +88,18 @@ final class ReplicatedOrder implements Order {
       new Outcome.Refused(
           ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, Store.NOT_FINALIZED);
 
-  private record Arrived(Position at, byte[] bytes) {}
+  private record Arrived(Position at, ByteBuffer bytes) {
+    LogEntry decode() {
+      byte[] copy = new byte[bytes.remaining()];
+      bytes.get(bytes.position(), copy);
+      return LogEntry.read(copy);
+    }
+
+    /// A larger entry waits alone.
+    int permits() {
+      return Math.min(bytes.remaining(), BYTES_WAITING_MAX);
+    }
+  }
 
   private final Clock clock;
   private final String node;
@@ -194,12 +206,18 @@ final class ReplicatedOrder implements Order {
 
     @Override
     public void apply(Position at, byte[] entry) {
+      apply(at, ByteBuffer.wrap(entry));
+    }
+
+    @Override
+    public void apply(Position at, ByteBuffer entry) {
       if (closed) {
         return;
       }
       try {
-        room.acquire(entry.length);
-        arrived.put(new Arrived(at, entry));
+        var next = new Arrived(at, entry);
+        room.acquire(next.permits());
+        arrived.put(next);
         requests.wake();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -639,8 +657,8 @@ final class ReplicatedOrder implements Order {
   // ---- applying
 
   private void apply(Arrived next) {
-    room.release(next.bytes.length);
-    LogEntry entry = LogEntry.read(next.bytes);
+    room.release(next.permits());
+    LogEntry entry = next.decode();
     compare(entry);
     Proposal waiting = sent;
     boolean isOwn =
@@ -653,9 +671,9 @@ final class ReplicatedOrder implements Order {
         !entries.apply(
             next.at, entry, isOwn, (command, outcome) -> onApplied(command, outcome, submitted));
     check.onApplied(next.at.index(), state.digest());
-    slow.onApplied(next.at.index(), next.bytes.length, clock.nanos());
+    slow.onApplied(next.at.index(), next.bytes.remaining(), clock.nanos());
     if (checkpoints != null) {
-      checkpoints.onApplied(next.bytes.length);
+      checkpoints.onApplied(next.bytes.remaining());
     }
     own.effects.flush();
     own.effects.applied(state.position());

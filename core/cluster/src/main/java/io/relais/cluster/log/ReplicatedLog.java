@@ -2,6 +2,7 @@ package io.relais.cluster.log;
 
 import io.relais.cluster.peer.Bus;
 import io.relais.cluster.peer.Receipt;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -40,6 +41,13 @@ public interface ReplicatedLog extends AutoCloseable {
     /// Applies the next entry. If this throws an exception, the process ends, because a replica
     /// must not skip an entry.
     void apply(Position at, byte[] entry);
+
+    /// The same for an entry in the log's cache. The replica may keep the buffer.
+    default void apply(Position at, ByteBuffer entry) {
+      byte[] copy = new byte[entry.remaining()];
+      entry.get(copy);
+      apply(at, copy);
+    }
 
     /// Begins to create a checkpoint. No entry waits for it.
     ///

@@ -1,7 +1,6 @@
 package io.relais.cluster.peer;
 
 import io.relais.cluster.peer.Peers.Request;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
@@ -20,7 +19,6 @@ import org.slf4j.LoggerFactory;
 final class EntryLinks {
   private static final Logger LOG = LoggerFactory.getLogger(EntryLinks.class);
   private static final int ENTRY_BYTES_MAX = 32 << 20;
-  private static final int PART_BYTES = 256 * 1024;
 
   private static final int OFFERED_BYTES_MAX = 16 * 1024; // an empty socket has room for it
   private static final int UNREAD_MAX = 256;
@@ -131,16 +129,7 @@ final class EntryLinks {
   /// Gives signs of life, because much of the entry can still be on its way when the other node has
   /// written all of it.
   private static byte[] readInParts(Link link) throws IOException {
-    int left = link.readLength(ENTRY_BYTES_MAX);
-    if (left <= PART_BYTES) {
-      return link.readFully(left);
-    }
-    var entry = new ByteArrayOutputStream(PART_BYTES);
-    for (; left > 0; left -= PART_BYTES) {
-      entry.writeBytes(link.readFully(Math.min(left, PART_BYTES)));
-      answer(link, READING);
-    }
-    return entry.toByteArray();
+    return link.readFully(link.readLength(ENTRY_BYTES_MAX), () -> answer(link, READING));
   }
 
   private static void answer(Link link, int answer) throws IOException {

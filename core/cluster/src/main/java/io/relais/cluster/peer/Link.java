@@ -9,6 +9,7 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// for [#TIMEOUT_MILLIS] unless its owner sets another time.
 final class Link {
   static final int BUFFER_BYTES = 64 * 1024;
+  private static final int PART_BYTES = 256 * 1024;
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final int NAME_BYTES_MAX = 1_000;
 
@@ -89,7 +91,7 @@ final class Link {
     }
   }
 
-  /// Reads a length, and as many bytes. They take memory only as they arrive.
+  /// Reads a length, and as many bytes. A length alone takes little memory.
   byte[] read(int most) throws IOException {
     return readFully(readLength(most));
   }
@@ -103,9 +105,21 @@ final class Link {
   }
 
   byte[] readFully(int length) throws IOException {
-    byte[] bytes = in.readNBytes(length);
-    if (bytes.length < length) {
+    return readFully(length, () -> {});
+  }
+
+  /// @param betweenParts runs after each [#PART_BYTES] if more bytes follow
+  byte[] readFully(int length, Reading betweenParts) throws IOException {
+    byte[] bytes = in.readNBytes(Math.min(length, PART_BYTES));
+    if (bytes.length < Math.min(length, PART_BYTES)) {
       throw new EOFException("%d of %d bytes arrived".formatted(bytes.length, length));
+    }
+    for (int done = bytes.length; done < length; done += PART_BYTES) {
+      betweenParts.run();
+      if (done == bytes.length) { // in large steps, so that the old array adds little
+        bytes = Arrays.copyOf(bytes, done >= length / 16 ? length : 2 * done);
+      }
+      in.readFully(bytes, done, Math.min(length - done, PART_BYTES));
     }
     return bytes;
   }

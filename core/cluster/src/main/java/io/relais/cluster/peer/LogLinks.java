@@ -1,6 +1,8 @@
 package io.relais.cluster.peer;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +16,24 @@ public interface LogLinks {
   interface Line extends AutoCloseable {
     void send(byte[] frame) throws IOException;
 
+    /// Sends a large frame, if possible without a copy in memory.
+    default void send(int length, Content content) throws IOException {
+      var frame = new ByteArrayOutputStream(length);
+      content.writeTo(frame);
+      send(frame.toByteArray());
+    }
+
     /// @param timeout zero: none
     byte[] receive(int bytesMax, Duration timeout) throws IOException;
 
     /// Never waits.
     @Override
     void close();
+  }
+
+  /// The bytes of a frame.
+  interface Content {
+    void writeTo(OutputStream out) throws IOException;
   }
 
   /// Answers on a connection until it ends.

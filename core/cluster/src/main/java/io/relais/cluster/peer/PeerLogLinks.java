@@ -15,6 +15,13 @@ final class PeerLogLinks implements LogLinks {
     }
 
     @Override
+    public synchronized void send(int length, LogLinks.Content content) throws IOException {
+      link.out.writeInt(length);
+      content.writeTo(link.out);
+      link.out.flush();
+    }
+
+    @Override
     public byte[] receive(int bytesMax, Duration timeout) throws IOException {
       link.socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
       return link.read(bytesMax);

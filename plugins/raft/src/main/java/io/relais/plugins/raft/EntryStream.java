@@ -93,7 +93,7 @@ final class EntryStream implements AutoCloseable {
       }
       held = null;
       sender.requireLeading();
-      line.send(next.kind.with(next.request));
+      next.kind.send(next.request, line);
     }
     return true;
   }

@@ -1,5 +1,6 @@
 package io.relais.plugins.raft;
 
+import io.relais.cluster.peer.LogLinks.Line;
 import java.io.IOException;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
@@ -18,7 +19,21 @@ enum Frame {
 
   static final int REQUEST_BYTES_MAX = RaftSettings.ENTRY_BYTES_MAX + (1 << 20);
   static final int ANSWER_BYTES_MAX = 64 << 10;
+  private static final int COPIED_BYTES_MAX = 64 << 10;
   private static final List<Frame> ALL = List.of(values());
+
+  void send(MessageLite message, Line line) throws IOException {
+    if (message.getSerializedSize() <= COPIED_BYTES_MAX) {
+      line.send(with(message));
+      return;
+    }
+    line.send(
+        1 + message.getSerializedSize(),
+        out -> {
+          out.write(ordinal());
+          message.writeTo(out);
+        });
+  }
 
   byte[] with(MessageLite message) {
     byte[] frame = new byte[1 + message.getSerializedSize()];

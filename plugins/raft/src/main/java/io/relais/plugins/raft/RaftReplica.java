@@ -84,7 +84,7 @@ final class RaftReplica extends BaseStateMachine {
     try {
       replica.apply(
           new Position(entry.getTerm(), entry.getIndex()),
-          entry.getStateMachineLogEntry().getLogData().toByteArray());
+          entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     } catch (RuntimeException | Error e) {
       // Ratis would write a line about it and go on with the next entry.
       failed.accept(new LogFailure("An entry of the log could not be applied: " + e, e));

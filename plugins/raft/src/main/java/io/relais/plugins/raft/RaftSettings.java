@@ -70,9 +70,10 @@ final class RaftSettings {
   }
 
   private static void sizes(RaftProperties all) {
-    RaftServerConfigKeys.Log.setSegmentSizeMax(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
+    // Ratis caches whole segments on the heap. A larger entry makes its segment larger.
+    long cacheBytes = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+    RaftServerConfigKeys.Log.setSegmentSizeMax(all, SizeInBytes.valueOf(cacheBytes / 2));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(all, 2);
-    long cacheBytes = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(all, SizeInBytes.valueOf(cacheBytes));
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
     // An entry and its length.
