@@ -29,6 +29,7 @@ import io.relais.broker.listener.ListenerCounters;
 import io.relais.broker.listener.ListenerSettings;
 import io.relais.broker.listener.RefusalLog;
 import io.relais.broker.listener.Sockets;
+import io.relais.broker.loop.HugePackets;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.NodeBudgets;
 import io.relais.broker.loop.NodeCounters;
@@ -47,6 +48,7 @@ import io.relais.broker.session.SessionRegistry;
 import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 import io.relais.protocol.ReasonCode;
+import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.Users;
 import io.relais.storage.table.Tables;
@@ -198,6 +200,11 @@ public final class Broker implements AutoCloseable {
             rates,
             events,
             reports,
+            new HugePackets(
+                Runtime.getRuntime().maxMemory(),
+                store.isShared(),
+                budgets,
+                this::storeAndBufferBytes),
             new ConfiguredQueues(),
             system,
             new Watches());
@@ -405,6 +412,13 @@ public final class Broker implements AutoCloseable {
     services = before.with(settings);
     before.reports().change(settings);
     system.each((int) settings.mqtt().sysInterval().toSeconds());
+  }
+
+  private long storeAndBufferBytes() {
+    StateSizes sizes = store.sizes();
+    // Tables in memory hold the messages, and triple the size of sessions.
+    long ofStore = store.isDurable() ? sizes.heapBytes() : 3 * sizes.heapBytes() + sizes.bytes();
+    return ofStore + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
   }
 
   private void onFailedHandshake(SocketAddress from, Cause cause) {

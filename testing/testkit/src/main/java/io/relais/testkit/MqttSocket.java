@@ -335,6 +335,15 @@ public final class MqttSocket implements AutoCloseable {
     return reason;
   }
 
+  /// Waits for the next packet, and leaves it unread unless it is this refusal.
+  public boolean isRefusedWith(ReasonCode reason) {
+    Packet other = expectRefusedOr(reason);
+    if (other != null) {
+      aside.addFirst(other);
+    }
+    return other == null;
+  }
+
   /// Like [#expectRefused], but the server may also send another packet instead, because the
   /// standard allows both.
   ///

@@ -497,6 +497,23 @@ public final class Connection extends ChannelInboundHandlerAdapter
     reader.close();
   }
 
+  /// Called for each part of the packet, because the heap can fill up during a slow upload.
+  ///
+  /// @return false if the heap has no room for the packet. Then the connection ends
+  boolean admitHugePacket(int packetBytes, int heldBytes) {
+    long bytesMax = services.hugePackets().bytesMax(heldBytes);
+    if (packetBytes <= bytesMax) {
+      return true;
+    }
+    loop.counters().increment(Counter.CROWDED_OUT_SENDERS);
+    life.disconnect(
+        ReasonCode.QUOTA_EXCEEDED,
+        "the packet has %d bytes, but the free memory is enough for only %d; the node needs a larger heap"
+            .formatted(packetBytes, bytesMax));
+    reader.close();
+    return false;
+  }
+
   // ---- for the session
 
   @Override

@@ -3,6 +3,7 @@ package io.relais.broker.connection;
 import io.netty.buffer.ByteBuf;
 import io.relais.broker.access.HeldMemory;
 import io.relais.broker.loop.BufferPool;
+import io.relais.broker.loop.HugePackets;
 import io.relais.broker.loop.LoopBudgets;
 
 /// Bytes from a client that cannot be handled yet: the beginning of a packet, or everything that
@@ -56,6 +57,9 @@ final class UnfinishedInput implements HeldMemory.Holder {
   ///
   /// @return false if there is not enough memory. Then the connection ends
   boolean append(ByteBuf in, int n) {
+    if (needs > HugePackets.BYTES_MIN && !connection.admitHugePacket(needs, array.length)) {
+      return false;
+    }
     int all = length + n;
     if (all > array.length) {
       boolean jumps = all < needs && needs / 4 <= all;

@@ -16,6 +16,7 @@ public final class LoopBudgets {
   private final MessageMemory messages;
   private final DirectMemory directMemory;
   private final Share windows;
+  private final Share readAhead;
   private final Share spareWindowEntries;
   private final Share outputArrays;
   private final Share spareArrays;
@@ -27,6 +28,7 @@ public final class LoopBudgets {
     strangers = new HeldMemory(node.strangers, System::nanoTime);
     unfinished = new HeldMemory(node.unfinished, System::nanoTime);
     windows = node.windows.newShare();
+    readAhead = node.readAhead.newShare();
     spareWindowEntries = node.spareWindowEntries.newShare();
     outputArrays = node.outputArrays.newShare();
     spareArrays = node.spareArrays.newShare();
@@ -34,7 +36,8 @@ public final class LoopBudgets {
     Share unsent = node.unsent.newShare();
     messages = new MessageMemory(waiting, node.payloads, node.eviction, loop);
     directMemory = new DirectMemory(unsent, messages, loop);
-    shares = List.of(windows, spareWindowEntries, outputArrays, spareArrays, waiting, unsent);
+    shares =
+        List.of(windows, readAhead, spareWindowEntries, outputArrays, spareArrays, waiting, unsent);
   }
 
   /// Called every [Loop#TICK_MILLIS].
@@ -72,6 +75,11 @@ public final class LoopBudgets {
 
   public MessageMemory messages() {
     return messages;
+  }
+
+  /// Entries of shared queues that are cached until a member has room.
+  public Share readAhead() {
+    return readAhead;
   }
 
   DirectMemory directMemory() {

@@ -179,8 +179,16 @@ public final class MessageMemory {
 
   private boolean fits(int payloadBytes, long sendingBytes, Sender sender) {
     return fits(payloadBytes, sendingBytes)
-        || sendingBytes + payloadBytes <= budget.bytesMax() / 8 * 7
-            && sender.socketTakes(payloadBytes);
+        || fitsBriefly(payloadBytes, sendingBytes) && sender.socketTakes(payloadBytes);
+  }
+
+  /// Whether a payload of this size may be sent to a client whose socket accepts it at once.
+  public boolean hasRoomToSendBriefly(int payloadBytes) {
+    return fitsBriefly(payloadBytes, payloads.sendingBytes());
+  }
+
+  private boolean fitsBriefly(int payloadBytes, long sendingBytes) {
+    return sendingBytes + payloadBytes <= budget.bytesMax() / 8 * 7;
   }
 
   /// Whether a session may begin to send this payload. If not, it gets [Sender#onRoomToSend] later.

@@ -27,6 +27,7 @@ public final class NodeBudgets {
   final ByteBudget newerRetained;
   final SharedBudget messages;
   final SharedBudget windows;
+  final SharedBudget readAhead;
   final SharedBudget spareWindowEntries;
   final SharedBudget outputArrays;
   final SharedBudget spareArrays;
@@ -45,6 +46,7 @@ public final class NodeBudgets {
     newerRetained = new ByteBudget(Math.max(heapBytes / 32, 1));
     messages = new SharedBudget(heapBytes / 4);
     windows = new SharedBudget(heapBytes / 16);
+    readAhead = new SharedBudget(heapBytes / 16);
     spareWindowEntries = new SharedBudget(heapBytes / 128);
     outputArrays = new SharedBudget(heapBytes / 16);
     spareArrays = new SharedBudget(heapBytes / 32);
@@ -71,7 +73,7 @@ public final class NodeBudgets {
     return new BudgetUsage(
         strangers.usedBytes(),
         unfinished.usedBytes(),
-        messages.usedBytes(),
+        messages.usedBytes() + readAhead.usedBytes(),
         windows.usedBytes(),
         outputArrays.usedBytes() + unsent.usedBytes());
   }

@@ -205,7 +205,12 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
 
   /// Whether the socket would accept the collected packets and this many more bytes at once.
   public boolean socketTakes(int bytes) {
-    return !hasUnsent() && Sockets.sendRoomBytes(channel) - end >= bytes;
+    return !hasUnsent() && socketRoomBytes() - end >= bytes;
+  }
+
+  /// The free space in the socket's send buffer. Any thread.
+  public int socketRoomBytes() {
+    return Sockets.sendRoomBytes(channel);
   }
 
   /// Sends the collected packets, and then as many of these bytes as the socket accepts at once.

@@ -27,6 +27,10 @@ public final class SharedBudget {
     return Math.max(0, borrowed.get());
   }
 
+  long bytesMax() {
+    return bytesMax;
+  }
+
   Share newShare() {
     return new Share();
   }

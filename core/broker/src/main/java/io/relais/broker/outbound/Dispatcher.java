@@ -6,6 +6,7 @@ import io.relais.broker.loop.Loop;
 import io.relais.broker.loop.LoopBackpressure;
 import io.relais.broker.loop.MessageMemory;
 import io.relais.broker.loop.Outbox;
+import io.relais.broker.loop.SharedBudget.Share;
 import io.relais.broker.routing.RemoteMembers;
 import io.relais.broker.routing.SharedGroup;
 import io.relais.broker.routing.Subscription;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Hands out the messages in the queue of a shared group. Each entry goes to one connected member
@@ -58,9 +60,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its loop. Any thread may call the methods under *any thread*. Limits: a member's
 /// [GroupMember#credit()]; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if no
-/// member is connected. Waits at most [#RETURN_MILLIS_MAX] for a member that leaves.
+/// member is connected or the node's budget for them is full. Waits at most [#RETURN_MILLIS_MAX]
+/// for a member that leaves.
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
+  private static final int NOT_EVICTED = -1;
   private static final int HELD_MAX = 1_024;
   private static final long HELD_BYTES_MAX = 1 << 20;
   private static final int PAGE_ENTRIES = 256;
@@ -93,6 +97,12 @@ final class Dispatcher {
 
   private final TreeMap<Long, QueueEntry> held = new TreeMap<>(); // by sequence
   private long heldBytes;
+  private long chargedBytes; // `heldBytes` after the last run
+
+  /// The payload size of the first entry that the budget had no room for. Reading continues when a
+  /// member can take that entry.
+  private int evictedPayloadBytes = NOT_EVICTED;
+
   private final Set<Long> out = new HashSet<>(); // assigned to a member, or about to be removed
   private long next;
   private boolean behind = true;
@@ -238,11 +248,24 @@ final class Dispatcher {
     }
     if (ended) {
       letGo();
-      return;
+    } else {
+      loop.updateTime();
+      handOut();
+      submit();
     }
-    loop.updateTime();
-    handOut();
-    submit();
+    chargeHeld();
+  }
+
+  /// Evicts the last entries until the budget has room for the others.
+  private void chargeHeld() {
+    Share budget = loop.budgets().readAhead();
+    budget.charge(-chargedBytes);
+    while (heldBytes > 0 && !budget.tryCharge(heldBytes)) {
+      QueueEntry last = held.lastEntry().getValue();
+      evictedPayloadBytes = last.message().payload().length;
+      letGoFrom(last.sequence());
+    }
+    chargedBytes = heldBytes;
   }
 
   private void awaitEntriesOf(GroupMember member) {
@@ -370,18 +393,20 @@ final class Dispatcher {
       if (entry.message().isExpired(loop.nowMillis())) { // [MQTT-3.3.2-5]
         loop.dropped(DropReason.EXPIRED, filter.text(), entry.message(), entry.qos());
         isDone(entry.sequence());
-      } else if (mustWaitForMemory(entry.message())) {
-        break;
       } else {
         Message message = entry.message();
         Subscription[] all = group.members();
+        int scarceBytes = scarceBytes(message.payload().length);
         Subscription[] willing = named ? accepting(all, message) : all;
         Subscription member =
-            group.choose(willing, message.publisher(), message.topic(), Dispatcher::hasRoom);
+            group.choose(willing, message.publisher(), message.topic(), canTake(scarceBytes));
         if (member != null) {
           give(member, entry);
         } else if (named && willing.length == 0) {
           deniedFrom = Math.min(deniedFrom, entry.sequence()); // it stays in the store
+        } else if (scarceBytes > 0) {
+          loop.budgets().messages().onRoomWanted(loop.nowMillis());
+          break; // smaller messages must not overtake it
         } else if (group.choosesByMessage() || willing != all) {
           continue; // later entries may go to other members, which may have room
         } else {
@@ -391,22 +416,48 @@ final class Dispatcher {
       waiting.remove();
       heldBytes -= entry.bytes();
     }
-    if (held.isEmpty()) {
+    if (evictedPayloadBytes != NOT_EVICTED) {
+      checkEvicted(group);
+    }
+    if (!hasWaitingEntries()) {
       starved = false;
     }
+    chargeHeld(); // first, so that no page is read only to be evicted
     read();
     scheduleRecheck();
   }
 
-  /// Large messages stay in the store while members could not begin to send them.
-  private boolean mustWaitForMemory(Message message) {
-    MessageMemory memory = loop.budgets().messages();
-    int bytes = message.payload().length;
-    if (bytes < Outbox.SLICE_BYTES || memory.hasRoomToSend(bytes)) {
-      return false;
+  private void checkEvicted(SharedGroup group) {
+    int scarceBytes = scarceBytes(evictedPayloadBytes);
+    if (Arrays.stream(group.members()).anyMatch(canTake(scarceBytes))) {
+      evictedPayloadBytes = NOT_EVICTED;
+    } else if (scarceBytes > 0) {
+      loop.budgets().messages().onRoomWanted(loop.nowMillis());
     }
-    memory.onRoomWanted(loop.nowMillis());
-    return true;
+  }
+
+  private boolean hasWaitingEntries() {
+    return !held.isEmpty() || evictedPayloadBytes != NOT_EVICTED;
+  }
+
+  /// While memory is short, a large message stays in the store unless a socket accepts it at once.
+  private Predicate<Subscription> canTake(int scarceBytes) {
+    if (scarceBytes == 0) {
+      return Dispatcher::hasRoom;
+    }
+    MessageMemory memory = loop.budgets().messages();
+    return member ->
+        member.inTransit == 0
+            && hasRoom(member)
+            && memory.hasRoomToSendBriefly(scarceBytes)
+            && GroupMember.of(member).takesAtOnce(scarceBytes);
+  }
+
+  /// @return the payload's size if the memory for sending it is short, and otherwise 0
+  private int scarceBytes(int payloadBytes) {
+    boolean fits =
+        payloadBytes < Outbox.SLICE_BYTES || loop.budgets().messages().hasRoomToSend(payloadBytes);
+    return fits ? 0 : payloadBytes;
   }
 
   /// The members that can receive a message. Returns the same array if all members can.
@@ -424,7 +475,7 @@ final class Dispatcher {
   /// Schedules a recheck while entries are waiting, so delivery does not depend on a single
   /// wake-up.
   private void scheduleRecheck() {
-    if (held.isEmpty() && othersFrom == NONE && leaving.isEmpty() || isRecheckScheduled) {
+    if (!hasWaitingEntries() && othersFrom == NONE && leaving.isEmpty() || isRecheckScheduled) {
       return;
     }
     isRecheckScheduled = true;
@@ -608,6 +659,7 @@ final class Dispatcher {
   private void read() {
     if (!behind
         || reading
+        || evictedPayloadBytes != NOT_EVICTED
         || held.size() > HELD_MAX - PAGE_ENTRIES
         || heldBytes > HELD_BYTES_MAX - PAGE_BYTES) {
       return;

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// A session as a member of shared groups. It takes their messages, returns those that the client
 /// does not acknowledge, and reports its load to the [Dispatcher] of each group.
 ///
-/// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()], [#accepts]
-/// and [#onQueueDeleted]. Limits: [#WAITING_MAX] and [#WAITING_BYTES_MAX]. While the node is short
-/// of memory, messages wait in the shared queue instead.
+/// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()],
+/// [#takesAtOnce], [#accepts] and [#onQueueDeleted]. Limits: [#WAITING_MAX] and
+/// [#WAITING_BYTES_MAX]. While the node is short of memory, messages wait in the shared queue
+/// instead.
 public final class GroupMember {
   /// This many messages from shared queues may wait for one member, in addition to those in flight.
   private static final int WAITING_MAX = 256;
@@ -245,6 +246,11 @@ public final class GroupMember {
   /// Whether a QoS 1 or 2 message would have to wait, for members of shared groups. Any thread.
   boolean isBusy() {
     return isBusy;
+  }
+
+  /// Whether the client's socket would accept this payload at once. Any thread.
+  boolean takesAtOnce(int payloadBytes) {
+    return !isBusy && connection.outbox().socketRoomBytes() >= payloadBytes;
   }
 
   /// Keeps [#load()] up to date from now on, because the session is a member of a shared group.

@@ -9,6 +9,7 @@ import io.relais.broker.events.ConnectionReports;
 import io.relais.broker.events.SystemTopics;
 import io.relais.broker.forwarding.AppliedMessages;
 import io.relais.broker.forwarding.RemoteNodes;
+import io.relais.broker.loop.HugePackets;
 import io.relais.broker.outbound.Dispatchers;
 import io.relais.broker.rate.Rates;
 import io.relais.broker.routing.SubscriptionTree;
@@ -33,6 +34,7 @@ public record Services(
     Rates rates,
     ClientEvents events,
     ConnectionReports reports,
+    HugePackets hugePackets,
     ConfiguredQueues configuredQueues,
     SystemTopics system,
     Watches watches) {
@@ -61,6 +63,7 @@ public record Services(
         rates,
         events,
         reports,
+        hugePackets,
         configuredQueues,
         system,
         watches);

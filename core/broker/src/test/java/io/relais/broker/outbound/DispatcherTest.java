@@ -132,6 +132,52 @@ class DispatcherTest {
     assertThat(received).isEqualTo(jobs);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {GROUP, NAMED})
+  void entries_that_cannot_be_cached_are_read_again_only_when_a_member_has_room(String filter)
+      throws MalformedPacket {
+    var member = node.connect("member", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(1));
+    member.outbound.session().loop().budgets().readAhead().charge(1L << 40);
+    member.subscribe(filter, 1);
+    enqueue(1, "a", "b", "c");
+    begin(filter);
+    node.pass(1_000);
+    node.runTasks();
+    assertThat(node.lane.hasReads()).isFalse();
+
+    for (int packetId = 1; packetId <= 2; packetId++) {
+      member.outbound.acks().onPuback(packetId);
+      node.runTasks();
+      assertThat(node.lane.hasReads()).isTrue();
+      settle();
+    }
+
+    assertThat(member.payloads()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void a_small_entry_does_not_overtake_a_large_one_that_waits_for_memory() throws MalformedPacket {
+    node.close();
+    node = new OneLoop(null, 4 << 20);
+    var member = node.connect("member");
+    member.subscribe(GROUP, 1);
+    Runnable endDownload = node.sendElsewhere(512 << 10);
+    String image = "x".repeat(300_000);
+    enqueue(1, image, "later");
+    begin(GROUP);
+    assertThat(member.payloads()).isEmpty();
+
+    endDownload.run();
+    node.pass(1_000);
+    node.runTasks();
+    settle();
+
+    List<String> received = new ArrayList<>(member.payloads());
+    member.outbound.drain();
+    received.addAll(member.payloads());
+    assertThat(received).containsExactly(image, "later");
+  }
+
   @Test
   void entries_wait_for_the_first_member() throws MalformedPacket {
     enqueue(1, "a");

@@ -1,6 +1,7 @@
 package io.relais.systemtests.machines;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
@@ -10,13 +11,14 @@ import io.relais.testkit.Connecting;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.Wire;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// Other clients of a node, which fill the budgets that the workload does not use.
 ///
-/// Owner: the test's thread.
+/// Owner: the test's thread. Publishers call [#endSomeSessions].
 final class Crowd {
   private static final int FILTERS_OF_SESSION = 500;
 
@@ -29,6 +31,7 @@ final class Crowd {
 
   private final Machine machine;
   private final BiFunction<String, UnaryOperator<Connecting>, MqttSocket> connect;
+  private final AtomicInteger sessions = new AtomicInteger();
 
   Crowd(Machine machine, BiFunction<String, UnaryOperator<Connecting>, MqttSocket> connect) {
     this.machine = machine;
@@ -37,12 +40,17 @@ final class Crowd {
 
   /// Leaves persistent sessions behind until their budget is almost full.
   void fillSessions() {
-    int last = 0;
-    while (leaveSession("crowd" + last)) {
-      last++;
+    while (leaveSession("crowd" + sessions.get())) {
+      sessions.incrementAndGet();
     }
+    endSomeSessions();
+  }
+
+  /// Frees about 3 MB of the heap.
+  void endSomeSessions() {
+    assertThat(sessions).as("sessions of the crowd that could make room").hasPositiveValue();
     for (int i = 0; i <= SESSIONS_FREED; i++) {
-      connect.apply("crowd" + (last - i), how -> how).disconnect();
+      connect.apply("crowd" + sessions.getAndDecrement(), how -> how).disconnect();
     }
   }
 

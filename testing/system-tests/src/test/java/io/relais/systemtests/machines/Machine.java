@@ -47,11 +47,6 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
     return Math.min(mebibytes / 2, 1024) * (1L << 20);
   }
 
-  /// The largest payload that fits while other budgets are full, as in docs/limits.md.
-  long crowdedPayloadBytesMax() {
-    return heapBytes() / 32;
-  }
-
   /// The budget for messages that wait in memory, as in docs/limits.md.
   long waitingBytesMax() {
     return heapBytes() / 4;

@@ -99,6 +99,16 @@ class MachinesTest {
     check(new Scenario(new Machine(4, 512, true, 1), workload, true));
   }
 
+  @Test
+  void a_crowded_cluster_with_512_mib_survives_the_largest_payloads() throws IOException {
+    var workload =
+        new Workload(
+            Kind.LIVE,
+            new Messages(9, 16 << 20, 1, 3, false),
+            new Subscribers(3, 0, 0, Transport.TCP, MQTT_5, true, true));
+    check(new Scenario(new Machine(4, 512, false, 3), workload, true));
+  }
+
   /// The seeds that always run; or one seed; or seeds from that one on, for some minutes.
   static LongStream seeds() {
     Long first = Long.getLong("relais.seed");

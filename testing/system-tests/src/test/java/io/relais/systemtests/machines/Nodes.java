@@ -122,7 +122,7 @@ final class Nodes implements AutoCloseable {
       settings.add("listeners.1.tls.key=" + certificates.key());
     }
     if (scenario.workload().messages().payloadBytes() > Workload.DEFAULT_PAYLOAD_LIMIT) {
-      settings.add("limits.payload-bytes=16MiB");
+      settings.add("limits.payload-bytes=" + scenario.workload().messages().payloadBytes());
     }
     if (scenario.workload().kind() == Workload.Kind.REPLAYED) {
       settings.add("streams.load.filter=load/#");

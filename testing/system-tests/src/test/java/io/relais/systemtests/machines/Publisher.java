@@ -3,22 +3,26 @@ package io.relais.systemtests.machines;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
+import io.relais.protocol.ReasonCode;
 import io.relais.testkit.MqttSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /// Publishes its share of the messages in bursts.
 ///
 /// Owner: one thread.
 final class Publisher {
-  private final MqttSocket socket;
+  private final Supplier<MqttSocket> connect;
   private final Workload workload;
   private final Payloads payloads;
+  private MqttSocket socket;
   private int next;
 
-  Publisher(int index, MqttSocket socket, Workload workload, Payloads payloads) {
-    this.socket = socket;
+  Publisher(int index, Supplier<MqttSocket> connect, Workload workload, Payloads payloads) {
+    this.connect = connect;
+    this.socket = connect.get();
     this.workload = workload;
     this.payloads = payloads;
     this.next = index;
@@ -36,7 +40,8 @@ final class Publisher {
   /// Returns when the node has acknowledged the burst.
   ///
   /// @param onPublished gets the number of each message before it is sent
-  void publishBurst(IntConsumer onPublished) {
+  /// @param onRefused runs if the node has no memory for the burst, which is then sent again
+  void publishBurst(IntConsumer onPublished, Runnable onRefused) {
     // A stream may miss QoS 0 messages, and replays all messages with the subscription's QoS.
     int qos =
         Math.max(workload.messages().qos(), workload.kind() == Workload.Kind.REPLAYED ? 1 : 0);
@@ -55,9 +60,12 @@ final class Publisher {
               Properties.NONE,
               payloads.of(next)));
     }
-    socket.sendTogether(burst.toArray(Packet[]::new));
+    while (!send(burst)) {
+      onRefused.run();
+      socket = connect.get();
+    }
     if (qos == 0) {
-      socket.expectSilence();
+      socket.expect(Packet.Pingresp.class);
     } else if (qos == 1) {
       burst.forEach(message -> socket.expectAck(PacketType.PUBACK, message.packetId()));
     } else {
@@ -65,6 +73,15 @@ final class Publisher {
       burst.forEach(message -> socket.sendPubrel(message.packetId()));
       burst.forEach(message -> socket.expectAck(PacketType.PUBCOMP, message.packetId()));
     }
+  }
+
+  /// @return false if the node has refused the first message
+  private boolean send(List<Packet.Publish> burst) {
+    socket.sendTogether(burst.toArray(Packet[]::new));
+    if (burst.getFirst().qos() == 0) {
+      socket.sendPing();
+    }
+    return !socket.isRefusedWith(ReasonCode.QUOTA_EXCEEDED);
   }
 
   /// QoS 0 messages have no acknowledgement, but a later QoS 1 message is stored after them.

@@ -56,6 +56,7 @@ final class Run implements AutoCloseable {
   private final Workload workload;
   private final Payloads payloads;
   private final Nodes nodes;
+  private final Crowd crowd;
   private final List<Subscriber> subscribers;
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
@@ -67,6 +68,7 @@ final class Run implements AutoCloseable {
   private final AtomicInteger ready = new AtomicInteger();
   private final AtomicInteger published = new AtomicInteger();
   private final AtomicInteger publishedForReaders = new AtomicInteger(); // with their own topics
+  private final AtomicInteger refused = new AtomicInteger();
   private final AtomicLong peakMebibytes = new AtomicLong();
   private volatile boolean isOver;
 
@@ -75,6 +77,8 @@ final class Run implements AutoCloseable {
     this.workload = scenario.workload();
     this.payloads = new Payloads(workload.messages());
     this.nodes = new Nodes(scenario, folder);
+    this.crowd =
+        new Crowd(scenario.machine(), (clientId, how) -> client(nodes.of(0), clientId, how));
     this.subscribers =
         IntStream.range(0, workload.subscribers().count())
             .mapToObj(index -> new Subscriber(index, workload, payloads))
@@ -86,7 +90,7 @@ final class Run implements AutoCloseable {
     nodes.start();
     try {
       if (scenario.isCrowded()) {
-        crowd().fillSessions();
+        crowd.fillSessions();
       }
       nodes.slowDownDisks();
       List<Long> heapsBefore = nodes.all().stream().map(Run::liveHeapBytes).toList();
@@ -96,17 +100,18 @@ final class Run implements AutoCloseable {
       long dropped = dropped();
       stopClients();
       checkNothingIsLeft(heapsBefore);
-      return "%d of %d received, %d dropped, %d disconnected, at most %d MiB resident"
+      return "%d of %d received, %d dropped, %d refused, %d disconnected, at most %d MiB resident"
           .formatted(
-              received(), workload.deliveries(), dropped, disconnected.size(), peakMebibytes.get());
+              received(),
+              workload.deliveries(),
+              dropped,
+              refused.get(),
+              disconnected.size(),
+              peakMebibytes.get());
     } catch (RuntimeException | AssertionError e) {
       e.addSuppressed(new AssertionError("the output of the nodes:\n" + nodes.output()));
       throw e;
     }
-  }
-
-  private Crowd crowd() {
-    return new Crowd(scenario.machine(), (clientId, how) -> client(nodes.of(0), clientId, how));
   }
 
   private void runClients() {
@@ -228,18 +233,22 @@ final class Run implements AutoCloseable {
 
   private void publish() {
     if (scenario.isCrowded()) {
-      crowd().holdIncompletePackets();
+      crowd.holdIncompletePackets();
       if (workload.isStored()) {
-        crowd().fillWaitingMessages();
+        crowd.fillWaitingMessages();
       }
     }
     // Fewer than would exhaust the memory for incomplete packets, which is a documented refusal.
     long perPublisher = 2L * workload.messages().payloadBytes() + (256 << 10);
-    var sending =
-        new Semaphore(Math.clamp(scenario.machine().heapBytes() / 16 / perPublisher, 1, 4), true);
+    int sendersMax = Math.clamp(scenario.machine().heapBytes() / 16 / perPublisher, 1, 4);
+    List<Semaphore> sendersOfNodes =
+        nodes.all().stream().map(_ -> new Semaphore(sendersMax, true)).toList();
     var finished = new AtomicInteger();
     for (int i = 0; i < workload.messages().publishers(); i++) {
-      var publisher = new Publisher(i, client(nodes.of(i), "publisher" + i), workload, payloads);
+      Node node = nodes.of(i);
+      String clientId = "publisher" + i;
+      Semaphore sending = sendersOfNodes.get(i % sendersOfNodes.size());
+      var publisher = new Publisher(i, () -> client(node, clientId), workload, payloads);
       spawn(
           "publisher " + i,
           () -> {
@@ -248,7 +257,7 @@ final class Run implements AutoCloseable {
               while (workload.messages().isPaced() && isFarAhead() && !isOver) {
                 LockSupport.parkNanos(POLL.toNanos() / 20);
               }
-              publisher.publishBurst(this::onPublished);
+              publisher.publishBurst(this::onPublished, this::onRefused);
               sending.release();
             }
             publisher.awaitStored();
@@ -274,6 +283,16 @@ final class Run implements AutoCloseable {
     }
     return !mayLoseUncounted()
         && lacking * workload.bytesOfMessage() > scenario.machine().waitingBytesMax() / 16;
+  }
+
+  /// The crowd shrinks in small steps, so the node gets each message with the least memory that it
+  /// considers enough.
+  private void onRefused() {
+    assertThat(workload.messages().payloadBytes())
+        .as("the size of a refused payload")
+        .isGreaterThan(Workload.DEFAULT_PAYLOAD_LIMIT);
+    refused.incrementAndGet();
+    crowd.endSomeSessions();
   }
 
   private void onPublished(int message) {

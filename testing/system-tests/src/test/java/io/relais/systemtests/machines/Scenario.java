@@ -13,9 +13,7 @@ record Scenario(Machine machine, Workload workload, boolean isCrowded) {
     var random = new SplittableRandom(seed);
     Machine machine = Machine.generate(random);
     Workload workload = Workload.generate(random, BYTES_MAX);
-    boolean mayBeCrowded =
-        machine.mebibytes() <= 1024 // filling a larger heap would take too long
-            && workload.messages().payloadBytes() <= machine.crowdedPayloadBytesMax();
+    boolean mayBeCrowded = machine.mebibytes() <= 1024; // filling a larger heap takes too long
     return new Scenario(machine, workload, mayBeCrowded && random.nextInt(4) == 0);
   }
 

@@ -1,0 +1,43 @@
+package io.relais.broker.loop;
+
+import java.util.function.LongSupplier;
+
+/// Decides whether the heap has room for a huge packet. The budgets leave room for the temporary
+/// copies of ordinary messages, but `limits.payload-bytes` may be larger than the whole heap.
+///
+/// Owner: any thread.
+public final class HugePackets {
+  /// Smaller packets are not checked.
+  public static final int BYTES_MIN = 2 << 20;
+
+  /// The packet, its message, two copies for the store's write, and a page that is being read.
+  private static final int COPIES = 5;
+
+  /// A cluster adds the log entry, its decoded message, and the entries of other nodes.
+  private static final int CLUSTER_COPIES = 8;
+
+  private final long heapBytes;
+  private final boolean isClustered;
+  private final NodeBudgets budgets;
+  private final LongSupplier usedBytes;
+
+  /// @param heapBytes of the JVM, even if an embedded broker has smaller budgets
+  /// @param usedBytes the memory of the store, of incomplete packets and of collected output
+  public HugePackets(
+      long heapBytes, boolean isClustered, NodeBudgets budgets, LongSupplier usedBytes) {
+    this.heapBytes = heapBytes;
+    this.isClustered = isClustered;
+    this.budgets = budgets;
+    this.usedBytes = usedBytes;
+  }
+
+  /// The size of the largest packet that fits at the moment.
+  ///
+  /// @param heldBytes the part of the used memory that belongs to this packet
+  public long bytesMax(int heldBytes) {
+    // Every node of a cluster handles the message, and another node's budget may be full.
+    long waiting = isClustered ? budgets.messages.bytesMax() : budgets.messages.usedBytes();
+    long free = heapBytes / 8 * 7 - waiting - usedBytes.getAsLong() + heldBytes;
+    return Math.max(BYTES_MIN, free / (isClustered ? CLUSTER_COPIES : COPIES));
+  }
+}
