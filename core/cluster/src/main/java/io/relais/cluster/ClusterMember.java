@@ -430,13 +430,15 @@ final class ClusterMember {
     /// An external log can lose entries, so its milestones prove nothing.
     private Health health(@Nullable Membership own, @Nullable EntryApplier data) {
       ReplicatedLog openLog = log;
+      Open running = open;
       return new Health(
           process,
           isRepairing || health.damage() != null || own != null && own.phase() == Phase.DIFFERING,
           wasRepaired(),
           stepAside.isAside(),
           openLog == null ? 0 : Math.clamp(openLog.diskWait().toMillis(), 0, Integer.MAX_VALUE),
-          data == null || settings.log() != null ? List.of() : data.milestones.all());
+          data == null || settings.log() != null ? List.of() : data.milestones.all(),
+          running == null ? 0 : running.order.knownTimeMillis());
     }
 
     @Override

@@ -29,7 +29,7 @@ final class DiskSpace {
   private final long reserveBytes;
   private volatile long usable; // as of the last look
   private long taken; // since then
-  private long lookedAt;
+  private long lookedAt = -CHECK_INTERVAL_MILLIS; // the log time of an empty node begins at 0
   private long reclaimedAt;
   private volatile boolean full;
 

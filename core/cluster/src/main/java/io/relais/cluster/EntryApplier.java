@@ -37,7 +37,7 @@ final class EntryApplier implements AutoCloseable {
   EntryApplier(NodeState own, Position last, @Nullable AppliedMark mark, long unfinished) {
     this.own = own;
     this.state = own.state;
-    this.clocks = new SystemClocks(own.logTimeMillis(), own.clock.millis());
+    this.clocks = new SystemClocks(own.estimatedTimeMillis(), own.clock.millis());
     this.last = last;
     this.milestones = new Milestones(last, state.logTimeMillis());
     this.mark = mark;
@@ -80,6 +80,7 @@ final class EntryApplier implements AutoCloseable {
     var before = new Point(last, state.position());
     note(before, new Point(at, -1));
     long now = entry.logTimeMillis();
+    boolean hasTime = !entry.isNodeUp() || now > state.logTimeMillis();
     state.useFormat(entry.format());
     boolean isNew = !((Outcome.Begun) state.apply(entry.begin(), now)).repeated();
     if (isNew) {
@@ -93,7 +94,10 @@ final class EntryApplier implements AutoCloseable {
     note(before, new Point(at, state.position()));
     // Each entry is written on its own, so a command reads the same data on all nodes. No sync is
     // necessary, because the log is already on disk.
-    state.commitLater(clocks.onEntry(entry.begin().node(), now, entry.wallMillis()));
+    state.commitLater(
+        hasTime
+            ? clocks.onEntry(entry.begin().node(), now, entry.wallMillis())
+            : state.wallMillis());
     own.advanceTo(state.logTimeMillis());
     last = at;
     milestones.onApplied(at, state.logTimeMillis());

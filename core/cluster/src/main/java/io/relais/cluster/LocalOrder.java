@@ -42,6 +42,7 @@ final class LocalOrder implements Order {
   /// Also releases the sessions that had a connection when the node last stopped.
   LocalOrder(String node, NodeState own, Requests requests, long reserveBytes) {
     long opening = own.clock.nanos();
+    own.resumeTime(0);
     this.own = own;
     this.state = own.state;
     this.requests = requests;

@@ -37,6 +37,11 @@ record LogEntry(
     return to;
   }
 
+  /// Whether this is the first entry of a starting node, which does not know the log time yet.
+  boolean isNodeUp() {
+    return commands.size() == 1 && commands.getFirst() instanceof Command.NodeUp;
+  }
+
   LogEntry withoutCommands() {
     return new LogEntry(format, begin, logTimeMillis, wallMillis, report, List.of());
   }

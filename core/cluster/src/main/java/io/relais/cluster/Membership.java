@@ -52,6 +52,11 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
     return new Membership(stays ? phase : Phase.REMOVED, cluster, node, newer, logType);
   }
 
+  /// Whether a node belongs to the same cluster.
+  boolean includes(Presence other) {
+    return other.cluster().equals(cluster.toString());
+  }
+
   static String cloneAdvice(Path data) {
     return "The data directory %s is a copy: another process was already running as this member, so this node cannot join the cluster. To add a node, give it an empty data directory and another node.id. To move the member here, stop the other process, and replace this directory with the data directory of that process. To use the copy on its own, run `relais cluster recover` with a configuration that has no cluster"
         .formatted(data.toAbsolutePath().normalize());

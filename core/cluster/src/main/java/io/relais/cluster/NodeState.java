@@ -18,6 +18,9 @@ final class NodeState {
 
   private static final int FIRED_AT_ONCE_MAX = 1_000;
 
+  /// A report from another node is usually younger than this.
+  private static final long REPORT_AGE_MILLIS = 1_000;
+
   final Clock clock;
   final Tables tables;
   final State state;
@@ -27,8 +30,9 @@ final class NodeState {
   final Replication replication = new Replication();
   private volatile long startMillis;
   private final long startNanos;
+  private final long startWallMillis;
 
-  /// Restores the state from the tables.
+  /// Restores the state from the tables. The log time lacks the downtime until [#resumeTime].
   ///
   /// @throws StoreFailure if they cannot be read
   NodeState(Tables tables, Clock clock) {
@@ -36,13 +40,26 @@ final class NodeState {
     this.syncs = new SyncTimes(clock);
     this.tables = tables;
     this.state = State.open(tables, effects, restored -> LOG.info("Restored {} so far", restored));
-    this.startMillis = startMillis(state, clock.millis());
+    this.startMillis = state.logTimeMillis();
+    this.startWallMillis = clock.millis();
     this.startNanos = clock.nanos(); // not earlier: a restore takes time
   }
 
-  /// Log time continues where it stopped, plus the system time that has passed since then. It never
-  /// goes back.
-  private static long startMillis(State state, long wallMillis) {
+  /// Sets the log time after a start. In a cluster, the node must have caught up first, because an
+  /// older state may be from before the system clocks were corrected.
+  ///
+  /// @param reportedMillis the log time that running nodes have just reported; 0: there is none
+  void resumeTime(long reportedMillis) {
+    long estimate = estimatedTimeMillis();
+    boolean isConfirmed =
+        estimate >= reportedMillis && estimate <= reportedMillis + REPORT_AGE_MILLIS;
+    advanceTo(reportedMillis == 0 || isConfirmed ? estimate : reportedMillis);
+  }
+
+  /// The log time of the last write, plus the system time that has passed since then. It uses the
+  /// system time from the start, when a cluster's nodes have compared their clocks.
+  long estimatedTimeMillis() {
+    long wallMillis = startWallMillis + (clock.nanos() - startNanos) / 1_000_000;
     return state.wallMillis() == 0
         ? wallMillis
         : state.logTimeMillis() + Math.max(0, wallMillis - state.wallMillis());

@@ -133,6 +133,7 @@ final class ReplicatedOrder implements Order {
   private long gatheredNanos; // since when there are some
   private volatile @Nullable Proposal sent; // others ask for its time
   private boolean joined;
+  private volatile boolean hasTime; // until then, its entries must not advance the log time
   private @Nullable Iterator<Command.Disown> toDisown; // while it joins; null: not known yet
   private long madeNanos; // the last entry of this node
   private long sequence;
@@ -285,7 +286,16 @@ final class ReplicatedOrder implements Order {
   private void sendNextOfJoin() {
     if (sequence == 0 || state.incarnation(node) != incarnation) {
       toDisown = null;
+      hasTime = false;
       send(List.of(new Command.NodeUp(node, incarnation)));
+      return;
+    }
+    if (!hasTime) {
+      own.resumeTime(reportedTimeMillis());
+      hasTime = true;
+      // Up to version 1.2, other nodes conclude from the first entry that this node's clock is far
+      // ahead, and would not count a downtime (see SystemClocks). This entry corrects that.
+      send(List.of());
       return;
     }
     if (toDisown == null) {
@@ -306,6 +316,23 @@ final class ReplicatedOrder implements Order {
       joined = true;
       check.onStarted();
     }
+  }
+
+  private long reportedTimeMillis() {
+    Membership membership = members == null ? null : members.membership();
+    if (peers == null || membership == null) {
+      return 0;
+    }
+    return peers.present().values().stream()
+        .filter(membership::includes)
+        .mapToLong(other -> other.health().logTimeMillis())
+        .max()
+        .orElse(0);
+  }
+
+  /// The log time, or 0 if this node has not caught up yet. Any thread.
+  long knownTimeMillis() {
+    return hasTime ? own.logTimeMillis() : 0;
   }
 
   @Override
@@ -632,7 +659,7 @@ final class ReplicatedOrder implements Order {
     return LogEntry.begin(
         members == null ? ClusterFormats.OWN.newest() : members.roster().format(),
         new Command.BeginBatch(node, incarnation, sequence),
-        own.logTimeMillis(),
+        hasTime ? own.logTimeMillis() : state.logTimeMillis(),
         clock.millis(),
         check.nextReport());
   }

@@ -14,15 +14,17 @@ import java.util.List;
 /// @param hasSteppedAside whether it takes no part in the log, because its disk is nearly full
 /// @param diskWaitMillis how long its log has lately waited for its disk
 /// @param milestones some of the entries that it has applied, including the last one
+/// @param logTimeMillis its current log time; 0: it is still starting, or has version 1.2
 public record Health(
     long process,
     boolean isDamaged,
     boolean wasRepaired,
     boolean hasSteppedAside,
     int diskWaitMillis,
-    List<Milestone> milestones) {
+    List<Milestone> milestones,
+    long logTimeMillis) {
   /// Of a node up to version 1.1, which does not report its health.
-  public static final Health UNKNOWN = new Health(0, false, false, false, 0, List.of());
+  public static final Health UNKNOWN = new Health(0, false, false, false, 0, List.of(), 0);
 
   public boolean isKnown() {
     return process != 0;
@@ -46,6 +48,7 @@ public record Health(
       out.writeLong(milestone.index());
       out.writeLong(milestone.logTimeMillis());
     }
+    out.writeLong(logTimeMillis);
   }
 
   static Health read(DataInputStream in) throws IOException {
@@ -55,7 +58,8 @@ public record Health(
         in.readBoolean(),
         in.readBoolean(),
         in.readInt(),
-        readMilestones(in));
+        readMilestones(in),
+        Presence.added(in::readLong, 0L));
   }
 
   private static List<Milestone> readMilestones(DataInputStream in) throws IOException {
