@@ -56,9 +56,13 @@ final class AppliedMark implements AutoCloseable {
     file = PrivateFiles.open(logFolder.resolve(FILE), CREATE, WRITE);
   }
 
+  static boolean isIn(Path logFolder) {
+    return Files.exists(logFolder.resolve(FILE));
+  }
+
   static Left read(Path logFolder) throws IOException {
     Path path = logFolder.resolve(FILE);
-    if (!Files.exists(path) || Files.size(path) != CHECKED_BYTES + Long.BYTES) {
+    if (Files.notExists(path) || Files.size(path) != CHECKED_BYTES + Long.BYTES) {
       return Left.NOTHING;
     }
     ByteBuffer from = ByteBuffer.wrap(Files.readAllBytes(path));

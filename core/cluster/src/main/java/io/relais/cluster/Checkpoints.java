@@ -155,11 +155,20 @@ final class Checkpoints {
     }
   }
 
-  /// Copies the newest checkpoint into an empty folder, if there is one.
-  synchronized void copyNewest(Path into) throws IOException {
+  /// Null if there is no checkpoint.
+  synchronized @Nullable Path newestFolder() {
     List<Path> all = all();
-    if (!all.isEmpty()) {
-      engine.copy(all.getLast(), into);
+    return all.isEmpty() ? null : all.getLast();
+  }
+
+  /// Copies the newest checkpoint into an empty folder, if there is one.
+  ///
+  /// @throws StoreFailure if a part of the checkpoint is missing
+  synchronized void copyNewest(Path into) throws IOException {
+    Path checkpoint = newestFolder();
+    if (checkpoint != null) {
+      engine.checkCheckpoint(checkpoint);
+      engine.copy(checkpoint, into);
     }
   }
 

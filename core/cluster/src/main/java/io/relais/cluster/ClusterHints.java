@@ -97,7 +97,7 @@ final class ClusterHints {
     }
   }
 
-  private static String checksum(List<String> lines) {
+  static String checksum(List<String> lines) {
     var checksum = new CRC32C();
     checksum.update(String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
     return Long.toHexString(checksum.getValue());

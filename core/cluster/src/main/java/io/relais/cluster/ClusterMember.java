@@ -17,6 +17,7 @@ import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.storage.ClusterFormats;
+import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +50,7 @@ final class ClusterMember {
 
   private final ClusterSettings settings;
   private final KnownMembers members;
+  private final AtomicReference<Verdict> verdict; // Startup changes it
   private final Machine machine;
   private final StoreHealth health;
   private final Clock clock;
@@ -73,12 +76,15 @@ final class ClusterMember {
   ClusterMember(
       ClusterSettings settings,
       KnownMembers members,
+      Verdict inspected,
       Machine machine,
       StoreHealth health,
       Clock clock)
       throws IOException {
     this.settings = settings;
     this.members = members;
+    this.verdict = new AtomicReference<>(inspected);
+    this.repairedNanos = inspected.kind() == Verdict.Kind.REBUILD ? clock.nanos() : null;
     this.machine = machine;
     this.health = health;
     this.clock = clock;
@@ -93,7 +99,7 @@ final class ClusterMember {
     // From here on, other nodes call the duties.
     this.peers = machine.connect(duties, addresses);
     this.search = new ClusterSearch(settings, peers, machine.random());
-    this.startup = new Startup(settings, members, peers, new Starter(), clock);
+    this.startup = new Startup(settings, members, verdict, peers, new Starter(), clock);
     members.followBy(addresses::onRoster);
   }
 
@@ -126,7 +132,10 @@ final class ClusterMember {
     ReplicatedLog openLog = log;
     Set<String> voters = openLog == null ? own.roster().voters() : Majority.voters(openLog);
     problems.update(own, cluster.nodes(), peers.claims().clones());
-    String damage = started() == null ? null : health.damage();
+    StoreFailure damage = started() == null ? null : health.failure();
+    // At its other steps, the start opens a closed log again.
+    boolean needsLog = started() != null || startup.currentStep() == Startup.Step.WITNESS;
+    monitor.onLog(needsLog && openLog != null ? openLog.closeReason() : null);
     monitor.step(own, cluster, voters, peers.claims().original(), damage);
     if (settings.log() == null) {
       isSpared = cluster.hasRoomWithout(own.node(), voters);
@@ -201,7 +210,17 @@ final class ClusterMember {
         hasLeader(),
         peers.present(),
         peers.incompatible(),
-        members.roster().names().size());
+        members.roster().names().size(),
+        verdict().needsCopy(),
+        RecoveryAdvice.Copy.of(duties.presence()));
+  }
+
+  private Verdict verdict() {
+    return requireNonNull(verdict.get());
+  }
+
+  private boolean hasDamagedData(@Nullable Membership own) {
+    return verdict().needsCopy() || own != null && own.phase() == Phase.DIFFERING;
   }
 
   /// A node without a log does not know the leader, so it tries all nodes.
@@ -233,7 +252,7 @@ final class ClusterMember {
 
   private Standing standing(@Nullable Membership own) {
     if (own != null) {
-      boolean isEmpty = own.phase() == Phase.JOINING || own.phase() == Phase.DIFFERING;
+      boolean isEmpty = own.phase() == Phase.JOINING || hasDamagedData(own);
       return isEmpty ? Standing.EMPTY : Standing.MEMBER;
     }
     return machine.hasTables() && !isRepairing ? Standing.ALONE : Standing.EMPTY;
@@ -274,9 +293,10 @@ final class ClusterMember {
     }
 
     @Override
-    public @Nullable Membership findCluster() throws IOException, InterruptedException {
+    public @Nullable Membership findCluster(@Nullable Membership former)
+        throws IOException, InterruptedException {
       boolean hasData = standing(null) == Standing.ALONE;
-      Membership found = search.find(hasData);
+      Membership found = search.find(hasData, former);
       if (found != null) {
         machine.prepare(found, hasData);
       }
@@ -290,7 +310,6 @@ final class ClusterMember {
 
     @Override
     public void setDataAside() throws IOException {
-      isRepairing = true; // so that its tables do not count as those of a single node meanwhile
       machine.setDataAside();
       isRepairing = machine.hasDataSetAside();
       storedTerms = List.of();
@@ -299,7 +318,7 @@ final class ClusterMember {
 
     @Override
     public void openData(Membership own) throws IOException, InterruptedException {
-      EntryApplier opened = machine.openData(own, () -> repairedNanos = clock.nanos());
+      EntryApplier opened = machine.openData(own);
       entries = opened;
       members.learn(opened.own.state.documents());
     }
@@ -345,7 +364,8 @@ final class ClusterMember {
     }
 
     @Override
-    public ReplicatedLog openLogAsWitness(Membership own) {
+    public ReplicatedLog openLogAsWitness(Membership own) throws IOException {
+      machine.useDownloadedCheckpoint();
       return open(own, new Witness(machine.checkpoints().newest()));
     }
 
@@ -433,12 +453,13 @@ final class ClusterMember {
       Open running = open;
       return new Health(
           process,
-          isRepairing || health.damage() != null || own != null && own.phase() == Phase.DIFFERING,
+          isRepairing || health.damage() != null || hasDamagedData(own),
           wasRepaired(),
           stepAside.isAside(),
           openLog == null ? 0 : Math.clamp(openLog.diskWait().toMillis(), 0, Integer.MAX_VALUE),
           data == null || settings.log() != null ? List.of() : data.milestones.all(),
-          running == null ? 0 : running.order.knownTimeMillis());
+          running == null ? 0 : running.order.knownTimeMillis(),
+          verdict().lastEntry());
     }
 
     @Override

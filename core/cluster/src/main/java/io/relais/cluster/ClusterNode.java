@@ -10,6 +10,7 @@ import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Threads;
+import io.relais.storage.table.TableEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -37,12 +38,16 @@ import org.slf4j.LoggerFactory;
 public final class ClusterNode {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
 
+  /// How often a start repeats an inspection that has met a read error, with a second in between.
+  private static final int READ_RETRIES = 10;
+
   private final Clock clock = Clock.SYSTEM;
   private final ClusterSettings settings;
   private final Consensus consensus;
   private final Consumer<Throwable> failed;
   private final KnownMembers members;
   private final NodeFiles data;
+  private final Verdict verdict;
   private final ClusterHints hints;
   private final StoreHealth health = new StoreHealth();
   private @Nullable Connections connections; // null until the member is created
@@ -54,14 +59,22 @@ public final class ClusterNode {
       CheckpointTransfer transfer,
       @Nullable ExternalStart external) {}
 
-  private ClusterNode(ClusterSettings settings, Engines engines, Consumer<Throwable> failed)
+  private ClusterNode(
+      ClusterSettings settings, Engines engines, Verdict verdict, Consumer<Throwable> failed)
       throws IOException {
     this.settings = settings;
     this.consensus = engines.consensus();
     this.failed = failed;
-    this.members =
-        new KnownMembers(settings, settings.data().resolve(NodeFiles.LOG_FOLDER), failed);
+    this.verdict = verdict;
+    var storage = new MembershipFiles(settings.data());
+    Membership own = verdict.membership();
+    this.members = new KnownMembers(settings, own, storage, failed);
+    requireUsable(verdict);
+    if (own != null) {
+      storage.write(own); // replaces a missing or corrupt file
+    }
     this.data = new NodeFiles(settings.data(), engines);
+    data.follow(verdict);
     this.hints = new ClusterHints(settings.data());
   }
 
@@ -74,16 +87,32 @@ public final class ClusterNode {
     Recovery.finish(settings.data());
     while (true) {
       try {
-        return new ClusterNode(settings, engines, failed).open();
-      } catch (StartDiagnosis.NewCluster e) {
+        return new ClusterNode(settings, engines, inspect(settings.data(), engines), failed).open();
+      } catch (StartAgainException e) {
         LOG.info(e.getMessage());
         var unused = Thread.interrupted(); // that was the watch
       }
     }
   }
 
+  private static Verdict inspect(Path data, Engines engines) throws InterruptedException {
+    Verdict verdict = DataInspection.inspect(data, engines);
+    for (int retry = 0; retry < READ_RETRIES && verdict.isReadError(); retry++) {
+      LOG.warn("{}. Trying again", verdict.reason());
+      TimeUnit.SECONDS.sleep(1);
+      verdict = DataInspection.inspect(data, engines);
+    }
+    return verdict;
+  }
+
+  private static void requireUsable(Verdict verdict) throws IOException {
+    if (verdict.kind() == Verdict.Kind.UNUSABLE) {
+      throw new IOException(verdict.reason());
+    }
+  }
+
   private Store open() throws IOException, InterruptedException {
-    var member = new ClusterMember(settings, members, new RealMachine(), health, clock);
+    var member = new ClusterMember(settings, members, verdict, new RealMachine(), health, clock);
     Peers peers = connections().peers;
     ExternalStart external = connections().external;
     var watch =
@@ -143,10 +172,12 @@ public final class ClusterNode {
   /// Checks that a single node does not use the data of a cluster. Back in the cluster, it would
   /// lose everything that it acknowledged alone.
   ///
-  /// @throws IOException if the data directory belongs to a cluster
-  public static void requireSingle(Path data) throws IOException {
+  /// @throws IOException if the data directory belongs to a cluster, or is damaged
+  public static void requireSingle(Path data, TableEngine engine) throws IOException {
     Recovery.finish(data);
-    if (Membership.isIn(data.resolve(NodeFiles.LOG_FOLDER))) {
+    Verdict verdict = DataInspection.inspectSingle(data, engine);
+    requireUsable(verdict);
+    if (verdict.membership() != null) {
       throw new IOException(
           "The data directory %s belongs to a cluster, but cluster.members is not set. Set it as before. If the other nodes are lost forever, run `relais cluster recover` with this configuration: the node then continues alone with its own data"
               .formatted(data.toAbsolutePath().normalize()));
@@ -220,16 +251,20 @@ public final class ClusterNode {
     }
 
     @Override
-    public EntryApplier openData(Membership own, Runnable onRepair)
-        throws IOException, InterruptedException {
+    public EntryApplier openData(Membership own) throws IOException, InterruptedException {
       ExternalStart external = connections().external;
       if (external != null && !hasFoundCheckpoint) {
         external.findCheckpoint(own.cluster());
         hasFoundCheckpoint = true;
       }
-      EntryApplier entries = data.open(own, clock, onRepair);
+      EntryApplier entries = data.open(own, clock);
       entries.milestones.add(hints.readTerms());
       return entries;
+    }
+
+    @Override
+    public void useDownloadedCheckpoint() throws IOException {
+      data.useDownloaded();
     }
 
     @Override

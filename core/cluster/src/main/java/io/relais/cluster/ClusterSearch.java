@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A cluster is created only if all configured nodes answer, have the same list, and know of no
 /// cluster. DNS can lead to a cluster that exists, but never decides who creates one. So nodes that
-/// get different answers from it cannot create two clusters.
+/// get different answers from it cannot create two clusters. A former member never creates one,
+/// because its configuration may list only some of the members.
 ///
 /// Owner: the thread that starts the node.
 final class ClusterSearch {
@@ -52,11 +54,20 @@ final class ClusterSearch {
   }
 
   /// @param hasData whether this node has the data of a single node
+  /// @param former the cluster that this node has belonged to; null: none
   /// @return null if the caller must try again later
-  @Nullable Membership find(boolean hasData) throws IOException {
+  @Nullable Membership find(boolean hasData, @Nullable Membership former) throws IOException {
     Map<String, Presence> others = new TreeMap<>(peers.presentNow());
     Set<String> silent = new TreeSet<>(settings.configured().names());
     discover(others, silent);
+    if (former != null) {
+      askUnlisted(former.roster(), others);
+    }
+    if (others.values().stream().noneMatch(other -> other.standing() == Standing.MEMBER)) {
+      List.copyOf(others.values()).stream()
+          .filter(other -> !other.cluster().isEmpty())
+          .forEach(repairing -> askUnlisted(repairing.roster(), others));
+    }
     silent.remove(settings.node());
     silent.removeAll(others.keySet());
     if (hasData) {
@@ -65,9 +76,16 @@ final class ClusterSearch {
     Presence member =
         others.values().stream()
             .filter(other -> other.standing() == Standing.MEMBER)
-            .max(Comparator.comparingLong(other -> other.roster().version()))
+            .max(
+                Comparator.comparing((Presence other) -> former != null && former.includes(other))
+                    .thenComparingLong(other -> other.roster().version()))
             .orElse(null);
-    if (member == null) {
+    if (member == null && former != null) {
+      var nothing = new RecoveryAdvice.Copy(settings.node(), false, -1);
+      waitsFor =
+          "This node is waiting to copy the data of its cluster. %s. To create an empty cluster instead, move the data directories of all nodes away"
+              .formatted(new RecoveryAdvice(former, nothing, others.values()).text());
+    } else if (member == null) {
       requireSameSettings(others.values());
       if (silent.isEmpty() && creates(others.values(), hasData)) {
         var first = new Roster(0, ClusterFormats.OWN.newest(), settings.configured().seats());
@@ -99,6 +117,25 @@ final class ClusterSearch {
               .formatted(settings.node(), Roster.written(settings.address()));
     }
     return null;
+  }
+
+  /// Adds the members that the configuration omits, or lists at another address.
+  private void askUnlisted(Roster roster, Map<String, Presence> others) {
+    Map<String, InetSocketAddress> unasked = roster.addresses();
+    unasked.remove(settings.node());
+    unasked.keySet().removeAll(others.keySet());
+    unasked.entrySet().removeAll(settings.configured().addresses().entrySet());
+    unasked.forEach(
+        (name, address) -> {
+          try {
+            Presence other = peers.presenceAt(address);
+            if (other.node().equals(name)) {
+              others.put(name, other);
+            }
+          } catch (IOException e) {
+            LOG.debug("{} is not responding: {}", name, e.toString());
+          }
+        });
   }
 
   /// Checks the configured nodes that the data of this node does not know. If they are another
@@ -195,7 +232,8 @@ final class ClusterSearch {
         .orElse(Collections.min(settings.configured().names()));
   }
 
-  /// The node with data creates the cluster. If none has data, the one whose name comes first does.
+  /// The node with data creates the cluster. If none has data, the one whose name comes first does,
+  /// unless a node under repair shows that a cluster exists.
   private boolean creates(Collection<Presence> others, boolean hasData) {
     Roster founders = settings.configured();
     return others.stream()
@@ -203,6 +241,7 @@ final class ClusterSearch {
                 other -> other.standing() == Standing.EMPTY && other.roster().equals(founders))
         && (hasData
             ? founders.has(settings.node())
-            : Collections.min(founders.names()).equals(settings.node()));
+            : Collections.min(founders.names()).equals(settings.node())
+                && others.stream().noneMatch(other -> other.health().isDamaged()));
   }
 }

@@ -2,6 +2,7 @@ package io.relais.cluster;
 
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.Clock;
+import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when this node must stop for the good of its cluster: it is a clone, it has applied
-/// another log than the majority, it was removed, or its store is damaged and can be repaired.
+/// another log than the majority, it was removed, its log has closed, or its store is damaged and
+/// can be repaired.
 ///
 /// Owner: the thread that starts the node, and afterwards the thread `relais-health`.
 final class HealthMonitor {
@@ -18,11 +20,17 @@ final class HealthMonitor {
   /// have to answer the request that removed it.
   static final Duration REMOVAL_GRACE_PERIOD = Duration.ofMillis(1_200);
 
+  /// A log also closes when its node is removed or gives up its vote. The node learns that
+  /// meanwhile.
+  static final Duration CLOSED_LOG_GRACE_PERIOD = Duration.ofSeconds(5);
+
   private final Path data;
   private final KnownMembers members;
   private final Clock clock;
   private @Nullable IOException reason;
   private long reasonNanos;
+  private @Nullable String closeReason;
+  private long closedNanos;
 
   HealthMonitor(Path data, KnownMembers members, Clock clock) {
     this.data = data;
@@ -35,16 +43,24 @@ final class HealthMonitor {
     return reason != null;
   }
 
+  /// @param closedBecause see [io.relais.cluster.log.ReplicatedLog#closeReason]
+  void onLog(@Nullable String closedBecause) {
+    if (closeReason == null) {
+      closedNanos = clock.nanos();
+    }
+    closeReason = closedBecause;
+  }
+
   /// @param voters the members that have a vote in the log now
   /// @param original see [AddressClaims#original]
-  /// @param damage see [StoreHealth#damage]
+  /// @param damage see [StoreHealth#failure]
   /// @throws IOException why the node must stop now
   void step(
       Presence own,
       Majority cluster,
       Set<String> voters,
       @Nullable String original,
-      @Nullable String damage)
+      @Nullable StoreFailure damage)
       throws IOException {
     IOException found = reason;
     if (found == null) {
@@ -60,7 +76,7 @@ final class HealthMonitor {
       Majority cluster,
       Set<String> voters,
       @Nullable String original,
-      @Nullable String damage)
+      @Nullable StoreFailure damage)
       throws IOException {
     if (members.isRemoved()) {
       return new NodeRemoved(data);
@@ -79,15 +95,11 @@ final class HealthMonitor {
               .formatted(String.join(" and ", contradicting), data.toAbsolutePath().normalize()));
     }
     if (damage != null && cluster.canRepair(own.node(), voters)) {
-      members.enter(Membership.Phase.DIFFERING);
-      return new IOException(damaged(damage));
+      return new IOException(members.onDamage(damage));
+    }
+    if (closeReason != null && clock.nanos() - closedNanos >= CLOSED_LOG_GRACE_PERIOD.toNanos()) {
+      return new IOException(closeReason);
     }
     return null;
-  }
-
-  /// Why a node with a damaged store exits.
-  static String damaged(@Nullable String damage) {
-    return "The store is damaged. %s. Check the disk. At its next start, this node copies the data from the other nodes"
-        .formatted(damage);
   }
 }

@@ -3,12 +3,10 @@ package io.relais.cluster;
 import io.relais.cluster.Membership.Phase;
 import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.peer.Roster;
-import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
-import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
+import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -30,6 +28,9 @@ final class KnownMembers {
   /// Keeps the membership for the next start.
   interface Storage {
     void write(Membership next) throws IOException;
+
+    /// Makes the next start read all table files, and compare their checksums.
+    default void requestVerification() throws IOException {}
   }
 
   private final ClusterSettings settings;
@@ -40,20 +41,6 @@ final class KnownMembers {
   private Consumer<Roster> follower = unused -> {};
 
   /// @throws IOException if the data directory does not fit the configuration
-  KnownMembers(ClusterSettings settings, Path logFolder, Consumer<Throwable> failed)
-      throws IOException {
-    this(
-        settings,
-        Membership.read(logFolder),
-        next -> {
-          if (next.roster().format() >= ClusterFormats.SECOND) {
-            DataDirectory.raiseFormat(settings.data(), next.roster().format());
-          }
-          next.write(logFolder);
-        },
-        failed);
-  }
-
   KnownMembers(
       ClusterSettings settings,
       @Nullable Membership stored,
@@ -106,6 +93,28 @@ final class KnownMembers {
     if (!isRemoved()) {
       set(Objects.requireNonNull(membership).in(phase));
     }
+  }
+
+  /// Prepares the next start of a node that exits because of its store. A read error may be
+  /// temporary, and may affect all nodes, so it does not mark the data as damaged.
+  ///
+  /// @return why the node exits
+  String onDamage(StoreFailure damage) {
+    try {
+      if (damage.isReadError()) {
+        storage.requestVerification();
+      } else {
+        enter(Phase.DIFFERING);
+      }
+    } catch (IOException e) {
+      LOG.error(
+          "This node could not record the damage, so it may fail again after its next start", e);
+    }
+    return damage.isReadError()
+        ? "The disk has failed a read. %s. Check the disk. At its next start, this node verifies its data"
+            .formatted(damage.getMessage())
+        : "The store is damaged. %s. Check the disk. At its next start, this node copies the data from the other nodes"
+            .formatted(damage.getMessage());
   }
 
   /// Takes over a roster of this cluster, unless a newer one is known.

@@ -46,6 +46,11 @@ record LogEntry(
     return new LogEntry(format, begin, logTimeMillis, wallMillis, report, List.of());
   }
 
+  /// Reads only the log time, which follows the format.
+  static long logTimeOf(byte[] bytes) {
+    return new ByteReader(bytes, 1).u8();
+  }
+
   /// @throws StoreFailure if the entry is damaged, or has a format that this build cannot read
   static LogEntry read(byte[] bytes) {
     var from = new ByteReader(bytes);

@@ -38,9 +38,10 @@ interface Machine {
   void deleteDataSetAside(UUID cluster) throws IOException;
 
   /// Opens the state, as far as this node has it without the others.
-  ///
-  /// @param onRepair runs if damaged tables are replaced by the checkpoint of this node
-  EntryApplier openData(Membership own, Runnable onRepair) throws IOException, InterruptedException;
+  EntryApplier openData(Membership own) throws IOException, InterruptedException;
+
+  /// See [NodeFiles#useDownloaded]. [#openData] includes this step.
+  void useDownloadedCheckpoint() throws IOException;
 
   /// Stores [Milestones#termStarts] for the next [#openData]. Any one thread.
   void storeTerms(List<Milestone> starts);

@@ -1,17 +1,16 @@
 package io.relais.cluster;
 
 import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Presence.Standing;
 import io.relais.cluster.peer.Roster;
-import io.relais.storage.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The membership of a node in its cluster, as the node remembers it. It is a file in the folder of
-/// the log.
+/// The membership of a node in its cluster, as the node remembers it. See [MembershipFiles].
 ///
 /// @param cluster a random id from the creation of the cluster. Nodes with different ids do not
 ///   accept each other's entries
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param roster the newest members that the node has heard of
 /// @param logType a cluster keeps the type of log that it was created with
 record Membership(Phase phase, UUID cluster, String node, Roster roster, String logType) {
-  private static final String FILE = "cluster";
   private static final String FORMAT = "relais cluster 2";
 
   /// How far the node has come.
@@ -62,43 +60,43 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
         .formatted(data.toAbsolutePath().normalize());
   }
 
-  static boolean isIn(Path logFolder) {
-    return Files.exists(logFolder.resolve(FILE));
+  /// Whether an operator has replaced this cluster, by a recovery or from a backup. The data of a
+  /// node that waits for a repair is then of no use.
+  boolean isReplacedBy(Collection<Presence> others) {
+    return others.stream()
+            .noneMatch(other -> includes(other) && other.standing() == Standing.MEMBER)
+        && others.stream()
+            .filter(other -> !includes(other) && other.roster().has(node))
+            .anyMatch(other -> other.hasLeader() || other.standing() == Standing.ALONE);
   }
 
-  /// @return null if there is none
-  /// @throws IOException if the file is damaged
-  static @Nullable Membership read(Path logFolder) throws IOException {
-    Path file = logFolder.resolve(FILE);
-    if (!Files.exists(file)) {
+  /// @return null if [#encode] has not written this
+  static @Nullable Membership decode(String text) {
+    List<String> lines = text.lines().toList();
+    if (lines.size() < 6 || !lines.getFirst().matches(FORMAT + "( \\w+)?")) {
       return null;
     }
-    List<String> lines = Files.readAllLines(file);
+    String logType = lines.getFirst().substring(FORMAT.length()).strip();
     try {
-      if (!lines.getFirst().matches(FORMAT + "( \\w+)?")) {
-        throw new IllegalArgumentException("the first line is not '" + FORMAT + "'");
-      }
-      Roster roster = Roster.decode(String.join("\n", lines.subList(4, lines.size())));
-      String logType = lines.getFirst().substring(FORMAT.length()).strip();
       return new Membership(
           Phase.valueOf(lines.get(1)),
           UUID.fromString(lines.get(2)),
           lines.get(3),
-          roster,
+          Roster.decode(String.join("\n", lines.subList(4, lines.size()))),
           logType.isEmpty() ? Presence.OWN_LOG : logType);
-    } catch (RuntimeException e) {
-      throw new IOException(
-          "The file %s is damaged: %s. If the other nodes are healthy, move the data directory away, and this node will copy their data"
-              .formatted(file.toAbsolutePath().normalize(), e.getMessage()),
-          e);
+    } catch (IllegalArgumentException corrupt) {
+      return null;
     }
   }
 
-  void write(Path logFolder) throws IOException {
+  String encode() {
     String first = logType.equals(Presence.OWN_LOG) ? FORMAT : FORMAT + " " + logType;
-    List<String> lines = List.of(first, phase.name(), cluster.toString(), node, roster.encode());
-    PrivateFiles.createFolder(logFolder);
-    PrivateFiles.write(logFolder.resolve(FILE), String.join("\n", lines) + "\n");
+    return String.join("\n", first, phase.name(), cluster.toString(), node, roster.encode(), "");
+  }
+
+  /// Whether another node may have the data. The others copy theirs from a cluster's first node.
+  boolean hasOtherCopies() {
+    return phase != Phase.CREATING && roster.names().size() > 1;
   }
 
   /// Checks the configuration against this membership.

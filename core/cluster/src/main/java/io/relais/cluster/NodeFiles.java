@@ -6,8 +6,6 @@ import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import io.relais.storage.State;
-import io.relais.storage.table.StoreFailure;
-import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +25,9 @@ final class NodeFiles {
   static final String TABLES = "state";
   static final String LOG_FOLDER = "log";
   static final String CHECKPOINTS = "checkpoints";
+
+  /// A file in the folder of the log, which a node creates when it exits after a read error.
+  static final String VERIFY = "verify";
 
   /// Open tables, and the last entry in them.
   record Opened(Tables tables, Position at) {}
@@ -49,18 +50,36 @@ final class NodeFiles {
     return engines.tables().hasTables(tables);
   }
 
-  /// Opens the state. It ends with the newest checkpoint, after which the log continues.
-  ///
-  /// @param onDamage runs if the tables are damaged, and are replaced by the checkpoint
-  EntryApplier open(Membership own, Clock clock, Runnable onDamage) throws IOException {
+  boolean needsVerification() {
+    return Files.exists(logFolder.resolve(VERIFY));
+  }
+
+  /// Prepares the files for the start that a verdict allows.
+  void follow(Verdict verdict) throws IOException {
+    if (verdict.kind() == Verdict.Kind.REBUILD) {
+      LOG.warn("This node continues from its last checkpoint: {}", verdict.reason());
+      AppliedMark.delete(logFolder);
+    }
+    if (!verdict.needsCopy()) {
+      Files.deleteIfExists(logFolder.resolve(VERIFY));
+    }
+  }
+
+  /// Empties the log if a checkpoint of another node replaces its entries.
+  void useDownloaded() throws IOException {
     if (checkpoints.isNewestDownloaded()) {
       engines.consensus().empty(logFolder);
       checkpoints.useDownloaded();
     }
+  }
+
+  /// Opens the state. It ends with the newest checkpoint, after which the log continues.
+  EntryApplier open(Membership own, Clock clock) throws IOException {
+    useDownloaded();
     // An external log can lose entries, so only a checkpoint that it has confirmed counts.
     boolean hasLog = own.logType().equals(Presence.OWN_LOG);
     AppliedMark.Left left = AppliedMark.read(logFolder);
-    Opened opened = hasLog ? openIfCurrent(tables, left, onDamage) : null;
+    Opened opened = hasLog ? openIfCurrent(tables, left) : null;
     if (opened == null) {
       // Otherwise, a crash during the replacement would look like damage at the next start.
       AppliedMark.delete(logFolder);
@@ -87,34 +106,26 @@ final class NodeFiles {
 
   /// @param folder has the tables of this node, or a copy of them
   /// @return null unless it is known where they end, and that is not before the newest checkpoint
-  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left, Runnable onDamage)
-      throws IOException {
+  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left) throws IOException {
     if (left.equals(AppliedMark.Left.NOTHING)) {
       return null;
     }
-    if (!hasTables()) {
-      LOG.warn(
-          "This node continues from its last checkpoint, because files in {} are missing", tables);
-      onDamage.run();
-      return null;
-    }
-    Tables found = null;
+    Tables found = engines.openTables(folder);
+    Position at = null;
     try {
-      found = engines.openTables(folder);
-      Position at = left.entryAt(State.positionIn(found));
-      if (at != null && at.index() >= checkpoints.newest().index()) {
-        return new Opened(found, at);
-      }
-    } catch (StoreFailure e) {
-      LOG.warn("This node continues from its last checkpoint: {}", e.getMessage());
-      if (e.isDamage()) {
-        onDamage.run();
+      at = endOf(found, left);
+      return at == null ? null : new Opened(found, at);
+    } finally {
+      if (at == null) {
+        found.close();
       }
     }
-    if (found != null) {
-      found.close();
-    }
-    return null;
+  }
+
+  /// The last entry in these tables. Null if it is unknown, or before the newest checkpoint.
+  @Nullable Position endOf(Tables found, AppliedMark.Left left) {
+    Position at = left.entryAt(State.positionIn(found));
+    return at != null && at.index() >= checkpoints.newest().index() ? at : null;
   }
 
   /// Replaces a folder by the newest checkpoint. The log has what came after that.
@@ -122,7 +133,6 @@ final class NodeFiles {
     DataDirectory.delete(folder);
     PrivateFiles.createFolder(folder);
     checkpoints.copyNewest(folder);
-    TableEngine.requireNone(engines.tables().checkCompleteLog(folder));
     return new Opened(engines.openTables(folder), checkpoints.newest());
   }
 
@@ -141,7 +151,9 @@ final class NodeFiles {
   /// Empties the node for a repair, but keeps its files. If an unfinished repair has already set
   /// files aside, those are kept instead. After a crash, another call finishes the work.
   void setDataAside() throws IOException {
-    if (!hasTables() && checkpoints.newest().equals(Position.NONE) && !hasDataSetAside()) {
+    boolean hasData =
+        hasTables() || !checkpoints.newest().equals(Position.NONE) || AppliedMark.isIn(logFolder);
+    if (!hasData && !hasDataSetAside()) {
       return;
     }
     LOG.info("The previous data stays in {} until this node has a verified copy", beforeRepair);
@@ -171,7 +183,7 @@ final class NodeFiles {
 
   /// The node has a copy of this cluster's data. Files from another cluster are kept.
   void deleteDataSetAside(UUID cluster) throws IOException {
-    Membership former = Membership.read(beforeRepair.resolve(LOG_FOLDER));
+    Membership former = new MembershipFiles(beforeRepair).read();
     if (former == null || former.cluster().equals(cluster)) {
       DataDirectory.delete(beforeRepair);
     } else {

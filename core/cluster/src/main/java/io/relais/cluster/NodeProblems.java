@@ -62,7 +62,7 @@ final class NodeProblems {
           found,
           Kind.DAMAGED,
           node,
-          "the data of %s is damaged; the node exits when the other nodes can form a majority, and copies their data at its next start; check its disk and memory");
+          "the data of %s is damaged; " + NodeProblem.repairAdvice(own.roster().voters().size()));
     }
     for (String node : diverged) {
       add(

@@ -79,7 +79,7 @@ public final class Recovery {
   public static Result run(Path data, @Nullable Target target, Set<Long> skipped, Engines engines)
       throws IOException {
     finish(data);
-    Membership own = Membership.read(data.resolve(NodeFiles.LOG_FOLDER));
+    Membership own = new MembershipFiles(data).read();
     if (own == null) {
       throw new IOException(
           "The data directory %s does not belong to a cluster, so there is nothing to recover. A node can start with it as it is"
@@ -133,9 +133,14 @@ public final class Recovery {
       next.makeFirstCheckpoint(new Position(0, 0));
       var first = Roster.ofFounders(members.addresses()).seats();
       var roster = new Roster(0, ClusterFormats.OWN.newest(), first);
-      new Membership(
-              Membership.Phase.CREATING, UUID.randomUUID(), target.node, roster, Presence.OWN_LOG)
-          .write(next.logFolder);
+      new MembershipFiles(work)
+          .write(
+              new Membership(
+                  Membership.Phase.CREATING,
+                  UUID.randomUUID(),
+                  target.node,
+                  roster,
+                  Presence.OWN_LOG));
     }
     PrivateFiles.syncAll(tables);
     DataDirectory.raiseFormat(data);
@@ -152,9 +157,22 @@ public final class Recovery {
     DataDirectory.delete(work);
     PrivateFiles.createFolder(work);
     copyOldTables(tables);
-    NodeFiles.Opened opened = old.openIfCurrent(tables, AppliedMark.read(old.logFolder), () -> {});
+    boolean hasTables = commandsIn(old.tables) > 0;
+    NodeFiles.Opened opened =
+        hasTables ? old.openIfCurrent(tables, AppliedMark.read(old.logFolder)) : null;
     if (opened == null) {
-      opened = old.openCheckpoint(tables);
+      try {
+        opened = old.openCheckpoint(tables);
+      } catch (StoreFailure e) {
+        if (!hasTables || !e.isDamage() || e.isReadError()) {
+          throw e;
+        }
+        notes.add(
+            "The newest entries may be missing, because the checkpoint is damaged: "
+                + e.getMessage());
+        copyOldTables(tables);
+        return -1;
+      }
     }
     try (Tables recovered = opened.tables()) {
       var applier = new EntryApplier(new NodeState(recovered, clock), opened.at(), null, -1);
@@ -199,8 +217,9 @@ public final class Recovery {
   }
 
   /// @return 0 if there are no tables that can be read
-  private long commandsIn(Path folder) {
+  private long commandsIn(Path folder) throws IOException {
     try (Tables tables = engines.tables().openToRead(folder, 1 << 20)) {
+      engines.tables().checkFiles(folder);
       return State.positionIn(tables);
     } catch (StoreFailure e) {
       return 0;
@@ -210,6 +229,9 @@ public final class Recovery {
   /// Moves the result of a recovery into its place, if there is one.
   static void finish(Path data) throws IOException {
     Path result = data.resolve(FINISHED);
+    if (Files.exists(result.resolve(NodeFiles.LOG_FOLDER))) {
+      new MembershipFiles(data).deleteCopy();
+    }
     for (String name : List.of(NodeFiles.TABLES, NodeFiles.CHECKPOINTS, NodeFiles.LOG_FOLDER)) {
       if (Files.exists(result.resolve(name))) {
         Path kept = data.resolve(Files.readString(result.resolve(KEPT))).resolve(name);

@@ -383,8 +383,7 @@ final class ReplicatedOrder implements Order {
       if (!e.isDamage() || members == null || members.roster().names().size() == 1) {
         throw e;
       }
-      markAsWrong(members);
-      throw new StoreFailure(HealthMonitor.damaged(e.getMessage()), e);
+      throw new StoreFailure(members.onDamage(e), e);
     }
   }
 
@@ -448,10 +447,6 @@ final class ReplicatedOrder implements Order {
     if (hasFetched()) {
       throw new StoreFailure(
           "This node fell so far behind the others that it must restart from their state");
-    }
-    if (silentMillis() > AbsentNodes.SILENCE_MAX.toMillis() && log.hasClosed()) {
-      throw new StoreFailure(
-          "This node has lost its vote. If it was being removed, run `relais ctl cluster remove` again");
     }
     keepCheckpoints();
   }
@@ -885,7 +880,9 @@ final class ReplicatedOrder implements Order {
 
   private @Nullable String missingMajority(Set<String> voters, Map<String, Presence> others) {
     if (members != null && members.roster().isLostWith(Presence.empty(others.values()))) {
-      return "a majority. " + StartDiagnosis.ONLY_COPY;
+      var here = new RecoveryAdvice.Copy(node, true, entries.last().index());
+      Membership membership = Objects.requireNonNull(members.membership());
+      return "a majority. " + new RecoveryAdvice(membership, here, others.values()).text();
     }
     var down = new TreeSet<>(voters);
     down.remove(node);

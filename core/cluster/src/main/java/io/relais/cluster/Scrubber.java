@@ -11,13 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads all table files again and again, to find damage before a client needs the data, and while
-/// other nodes or a recent backup still have it. It stops at the first damage.
+/// other nodes or a recent backup still have it. It stops at the first corrupt file, but tries
+/// again after a read error.
 ///
 /// Owner: its thread. Limits: [#BYTES_PER_SECOND] on average, in bursts of one file.
 final class Scrubber implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
   static final long BYTES_PER_SECOND = 16 << 20;
   private static final Duration FIRST_PASS = Duration.ofSeconds(10);
+  private static final Duration AFTER_READ_ERROR = Duration.ofSeconds(30);
   private static final Duration PAUSE_MIN = Duration.ofMinutes(10);
   private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
@@ -47,11 +49,14 @@ final class Scrubber implements AutoCloseable {
   /// @param wait waits for a time, and returns false if the scrubber must stop
   void run(Predicate<Duration> wait) {
     Duration pause = FIRST_PASS;
-    while (wait.test(pause) && health.damage() == null) {
+    while (wait.test(pause) && !health.isCorrupt()) {
       long startNanos = clock.nanos();
       scrub(wait);
       long nanos = (clock.nanos() - startNanos) * PAUSE_FACTOR;
       pause = Duration.ofNanos(Math.clamp(nanos, PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos()));
+      if (health.damage() != null && !health.isCorrupt()) {
+        pause = AFTER_READ_ERROR;
+      }
     }
   }
 

@@ -3,14 +3,11 @@ package io.relais.cluster;
 import io.relais.cluster.Membership.Phase;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Presence.Standing;
-import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +15,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Explains what a starting node is waiting for, and recognizes a start that can never succeed.
 ///
@@ -26,18 +24,6 @@ final class StartDiagnosis {
   private static final Logger LOG = LoggerFactory.getLogger(StartDiagnosis.class);
   private static final Duration LOGS_EACH = Duration.ofSeconds(10);
   private static final Duration LOGS_FIRST = Duration.ofSeconds(3);
-
-  static final String ONLY_COPY =
-      "Most nodes have lost their data, so this node may have the only copy. If their disks do not come back, stop it, run `relais cluster recover` with its data directory, and start it again";
-
-  /// The cluster that this node was about to join has been replaced. It must search again.
-  static final class NewCluster extends IOException {
-    private static final long serialVersionUID = 1;
-
-    NewCluster(String founder) {
-      super("The node '" + founder + "' is creating a new cluster, which this node will join");
-    }
-  }
 
   /// What is known at a moment.
   ///
@@ -48,6 +34,8 @@ final class StartDiagnosis {
   /// @param others the nodes that answer
   /// @param incompatible the members whose version does not fit, each with a message
   /// @param members the number of members
+  /// @param needsCopy whether it still has damaged data, and is waiting to replace it
+  /// @param data what this node has
   record Situation(
       @Nullable Membership own,
       String search,
@@ -55,7 +43,9 @@ final class StartDiagnosis {
       boolean hasLeader,
       Map<String, Presence> others,
       Map<String, String> incompatible,
-      int members) {}
+      int members,
+      boolean needsCopy,
+      RecoveryAdvice.Copy data) {}
 
   private final ClusterSettings settings;
   private final Interval logs;
@@ -74,7 +64,7 @@ final class StartDiagnosis {
       return new IOException(situation.incompatible.values().iterator().next());
     }
     Membership own = situation.own;
-    IOException refusal = own == null ? null : refusal(own, situation.others);
+    IOException refusal = own == null ? null : refusal(own, situation);
     if (refusal == null && logs.tryStart()) {
       log(situation);
     }
@@ -83,9 +73,13 @@ final class StartDiagnosis {
 
   /// Only a cluster that has a majority counts: otherwise a single wrong node, or one that was
   /// recovered by mistake, could stop all the others.
-  private @Nullable IOException refusal(Membership own, Map<String, Presence> others) {
+  private @Nullable IOException refusal(Membership own, Situation situation) {
+    Map<String, Presence> others = situation.others;
     if (own.phase() == Phase.REMOVED) {
       return new NodeRemoved(settings.data());
+    }
+    if (situation.needsCopy && own.isReplacedBy(others.values())) {
+      return null; // Startup joins the new cluster
     }
     for (Map.Entry<String, Presence> other : others.entrySet()) {
       Presence presence = other.getValue();
@@ -93,7 +87,10 @@ final class StartDiagnosis {
           presence.hasLeader() && !presence.cluster().equals(own.cluster().toString());
       if (own.phase() == Phase.JOINING
           && (isOtherCluster || presence.standing() == Standing.ALONE)) {
-        return new NewCluster(other.getKey());
+        return new StartAgainException(
+            "The node '"
+                + other.getKey()
+                + "' is creating a new cluster, which this node will join");
       }
       long seen =
           others.values().stream().filter(one -> one.cluster().equals(presence.cluster())).count();
@@ -134,7 +131,7 @@ final class StartDiagnosis {
         return;
       }
     }
-    if (situation.hasLeader) {
+    if (situation.hasLeader && !situation.needsCopy) {
       LOG.info(
           own.phase() == Phase.CREATING
               ? "Waiting for the other nodes to join"
@@ -153,37 +150,24 @@ final class StartDiagnosis {
                 presence.clockAheadMillis() > 0 ? "ahead of" : "behind");
           }
         });
-    if (settings.log() != null) {
+    if (settings.log() != null && !situation.needsCopy) {
       LOG.info("Reading the cluster's log from {}", settings.log());
       return;
     }
-    if (silent.isEmpty() && empty.isEmpty()) {
+    if (situation.needsCopy) {
+      LOG.warn("The repair of this node is waiting for the other nodes to form a majority");
+    } else if (silent.isEmpty() && empty.isEmpty()) {
       LOG.info("Waiting to hear from a leader");
     } else if (silent.isEmpty()) {
       LOG.info("The nodes join the cluster one by one. Waiting for {}", empty);
     } else {
       LOG.warn("Waiting for a majority of the nodes. Not running: {}", silent);
     }
-    if (own.phase() == Phase.MEMBER && own.roster().isLostWith(empty)) {
-      LOG.error("{}: {}", data(), ONLY_COPY);
-    } else if (own.phase() == Phase.JOINING) {
-      pointToSurvivors(own.roster(), situation.others.values());
-    }
-  }
-
-  private void pointToSurvivors(Roster roster, Collection<Presence> others) {
-    List<String> empty = new ArrayList<>(Presence.empty(others));
-    empty.add(settings.node());
-    List<String> survivors =
-        others.stream()
-            .filter(one -> one.applied() > 0 && !one.hasLeader())
-            .map(Presence::node)
-            .sorted()
-            .toList();
-    if (!survivors.isEmpty() && roster.isLostWith(empty)) {
-      LOG.error(
-          "Most nodes have lost their data, and so has this one. If their disks do not come back, run `relais cluster recover` on one of {}",
-          survivors);
+    var advice = new RecoveryAdvice(own, situation.data, situation.others.values());
+    if (advice.isNeeded()
+        && own.phase() != Phase.CREATING
+        && situation.others.values().stream().noneMatch(Presence::isHealthy)) {
+      LOG.atLevel(silent.isEmpty() ? Level.ERROR : Level.WARN).log(advice.text());
     }
   }
 

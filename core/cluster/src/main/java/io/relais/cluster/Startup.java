@@ -24,15 +24,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The start of a cluster member, as a state machine. It decides what the node does next, from its
-/// [Membership], from what the other nodes say, and from the time. It does not sleep, but opening
-/// the data and requests to other nodes can block a step.
+/// [Membership], from the [Verdict] on its files, from what the other nodes say, and from the time.
+/// It does not sleep, but opening the data and requests to other nodes can block a step.
 ///
 /// Only one node creates the cluster. All others join it one by one, like a node that lost its
 /// data: a node with an empty log would vote for any leader, so it must copy the log before it
@@ -44,6 +44,7 @@ final class Startup {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration SEARCH_AGAIN = Duration.ofMillis(200);
   private static final Duration HAND_OVER_AGAIN = Duration.ofSeconds(1);
+  private static final Duration INSPECT_AGAIN = Duration.ofSeconds(15);
   private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(10);
 
   /// The steps, in their usual order.
@@ -76,8 +77,10 @@ final class Startup {
   interface Node {
     Presence presence();
 
+    /// @param former the cluster that this node has belonged to; null: none
     /// @return null if there is no cluster yet that this node can join or create
-    @Nullable Membership findCluster() throws IOException, InterruptedException;
+    @Nullable Membership findCluster(@Nullable Membership former)
+        throws IOException, InterruptedException;
 
     /// @throws IOException if the configured nodes are another cluster
     void requireNoOtherCluster(Membership own) throws IOException;
@@ -91,7 +94,7 @@ final class Startup {
     ReplicatedLog openLog(Membership own);
 
     /// Opens the log without the data.
-    ReplicatedLog openLogAsWitness(Membership own);
+    ReplicatedLog openLogAsWitness(Membership own) throws IOException;
 
     /// Applies an entry. It may wait a few milliseconds for one.
     ///
@@ -111,6 +114,7 @@ final class Startup {
 
   private final ClusterSettings settings;
   private final KnownMembers members;
+  private final AtomicReference<Verdict> verdict; // other nodes see it in the presence
   private final PeerView peers;
   private final Node node;
   private final boolean hasVotes;
@@ -118,15 +122,23 @@ final class Startup {
   private final LeaderRequest vote;
   private final Interval handOvers;
   private final Interval leaderless;
+  private final Interval inspections;
   private volatile Step step = Step.BEGIN;
   private @Nullable ReplicatedLog log;
   private boolean hasReopenedAsListener;
-  private boolean isLogDamaged;
+  private @Nullable Membership former;
   private boolean isForgotten;
 
-  Startup(ClusterSettings settings, KnownMembers members, PeerView peers, Node node, Clock clock) {
+  Startup(
+      ClusterSettings settings,
+      KnownMembers members,
+      AtomicReference<Verdict> verdict,
+      PeerView peers,
+      Node node,
+      Clock clock) {
     this.settings = settings;
     this.members = members;
+    this.verdict = verdict;
     this.peers = peers;
     this.node = node;
     this.hasVotes = settings.log() == null;
@@ -134,10 +146,20 @@ final class Startup {
     this.vote = new LeaderRequest(() -> node.askLeader(Change.JOIN), clock);
     this.handOvers = new Interval(clock, HAND_OVER_AGAIN);
     this.leaderless = new Interval(clock, FORGOTTEN_AFTER);
+    this.inspections = new Interval(clock, INSPECT_AGAIN);
+    inspections.endAfter(INSPECT_AGAIN);
   }
 
   Step currentStep() {
     return step;
+  }
+
+  private Verdict verdict() {
+    return requireNonNull(verdict.get());
+  }
+
+  private boolean needsCopy() {
+    return verdict().needsCopy();
   }
 
   /// Takes one step.
@@ -149,10 +171,12 @@ final class Startup {
     try {
       step = next();
     } catch (StoreFailure e) {
-      repairOrThrow(e, e.isDamage());
+      if (e.isReadError() && canCopy()) {
+        throw new IOException(members.onDamage(e), e);
+      }
+      repairOrThrow(e, e.isDamage(), Verdict.Kind.WITNESS);
     } catch (LogFailure e) {
-      repairOrThrow(e, e.isDamage());
-      isLogDamaged = true;
+      repairOrThrow(e, e.isDamage(), Verdict.Kind.DAMAGED_LOG);
     }
     if (step != before || step == Step.CATCH_UP) {
       return Duration.ZERO;
@@ -161,6 +185,12 @@ final class Startup {
   }
 
   private Step next() throws IOException, InterruptedException {
+    if (step != Step.BEGIN && needsCopy()) {
+      if (own().isReplacedBy(peers.present().values())) {
+        return giveUpData();
+      }
+      inspectAgainIfStuck();
+    }
     return switch (step) {
       case BEGIN -> begin();
       case SEARCH -> search();
@@ -174,25 +204,38 @@ final class Startup {
       case COMPARE_LOGS -> compareLogs();
       case CATCH_UP -> catchUp();
       case AWAIT_VOTE -> node.mustReopen() ? reopen() : hasVote() ? afterVote() : step;
-      case AWAIT_VOTERS -> hasEnoughVoters() ? finish() : step;
+      case AWAIT_VOTERS -> node.mustReopen() ? reopen() : hasEnoughVoters() ? finish() : step;
       case REOPEN_AS_LISTENER -> reopenAsListener();
       case READY -> step;
     };
   }
 
-  /// A node that creates a cluster, or is its only member, has no other copy to repair from.
-  private void repairOrThrow(RuntimeException failure, boolean isDamage) throws IOException {
+  private boolean canCopy() {
     Membership own = members.membership();
-    if (!isDamage
-        || own == null
-        || own.phase() == Phase.CREATING
-        || own.roster().names().size() == 1) {
+    return own != null && own.hasOtherCopies();
+  }
+
+  /// For damage that the inspection has not found.
+  private void repairOrThrow(RuntimeException failure, boolean isDamage, Verdict.Kind kind)
+      throws IOException {
+    if (!isDamage || !canCopy()) {
       throw failure;
     }
-    LOG.error("The data of this node is damaged. {}", failure.getMessage());
     close();
     members.enter(Phase.DIFFERING);
-    step = Step.AWAIT_PEERS;
+    verdict.set(
+        new Verdict(
+            kind, own(), verdict().lastEntry(), String.valueOf(failure.getMessage()), false));
+    step = Step.BEGIN;
+  }
+
+  /// If shared storage has failed, all nodes wait for a repair that none of them needs.
+  private void inspectAgainIfStuck() throws StartAgainException {
+    if (peers.present().values().stream().anyMatch(Presence::isHealthy)) {
+      inspections.endAfter(INSPECT_AGAIN);
+    } else if (verdict().isReadError() && inspections.tryStart()) {
+      throw new StartAgainException("Checking whether the files can be read now");
+    }
   }
 
   private Membership own() {
@@ -214,16 +257,20 @@ final class Startup {
     if (own.phase() == Phase.JOINING) {
       LOG.info(
           "The data of this node is incomplete or damaged, so the node joins the cluster again");
+      former = own;
+      node.setDataAside(); // first, or its tables would count as those of a single node
       members.forget();
-      node.setDataAside();
       return Step.SEARCH;
+    }
+    if (needsCopy()) {
+      LOG.error("The data of this node is damaged. {}", verdict().reason());
     }
     node.requireNoOtherCluster(own);
     return meetPeers();
   }
 
   private Step search() throws IOException, InterruptedException {
-    Membership found = node.findCluster();
+    Membership found = node.findCluster(former);
     if (found == null) {
       return step;
     }
@@ -279,48 +326,49 @@ final class Startup {
     AddressClaims claims = peers.claims();
     return claims.original() != null
         || others.stream()
-            .filter(other -> other.cluster().equals(own().cluster().toString()))
+            .filter(own()::includes)
             .anyMatch(other -> claims.awaits(other, settings.node(), settings.address()));
   }
 
-  private Step afterAgreement() {
+  private Step afterAgreement() throws IOException {
     return switch (own().phase()) {
       case DIFFERING -> becomeWitness();
       case JOINING -> Step.RESIGN;
-      case CREATING, COPYING, MEMBER -> Step.OPEN_DATA;
+      case CREATING, COPYING, MEMBER -> needsCopy() ? becomeWitness() : Step.OPEN_DATA;
       case CLONE, REMOVED -> step; // the HealthMonitor stops the node
     };
   }
 
   // ---- giving up the vote
 
-  private Step becomeWitness() {
+  private Step becomeWitness() throws IOException {
     LOG.info("This node keeps its damaged data until the other nodes can form a majority");
     resignation.reset();
-    try {
-      log = hasVotes && !isLogDamaged ? node.openLogAsWitness(own()) : null;
-    } catch (LogFailure e) {
-      if (!e.isDamage()) {
-        throw e;
-      }
+    if (verdict().kind() == Verdict.Kind.DAMAGED_LOG) {
       LOG.warn("This node cannot vote in the meantime, because its log is damaged");
+    } else if (hasVotes) {
+      log = node.openLogAsWitness(own());
     }
     return Step.WITNESS;
   }
 
   private Step witness() throws IOException {
     if (resignation.isGranted()) {
-      close();
-      members.enter(Phase.JOINING);
-      resignation.reset();
-      vote.reset();
-      isLogDamaged = false;
-      return Step.BEGIN;
+      return giveUpData();
     }
     if (leads() && handOvers.tryStart()) {
       handOver();
     }
     return step;
+  }
+
+  private Step giveUpData() throws IOException {
+    close();
+    members.enter(Phase.JOINING);
+    verdict.set(Verdict.intact(own(), -1));
+    resignation.reset();
+    vote.reset();
+    return Step.BEGIN;
   }
 
   /// A witness wins an election if it has the longest log, but cannot do the work of a leader.
@@ -437,17 +485,6 @@ final class Startup {
     Map<String, Presence> present = peers.present();
     if (own.health().hasSteppedAside()) {
       return "The disk is nearly full. This node catches up with the others when it has room again";
-    }
-    if (step == Step.WITNESS) {
-      Set<String> silent = new TreeSet<>(own.roster().names());
-      silent.remove(settings.node());
-      silent.removeAll(present.keySet());
-      if (!silent.isEmpty()) {
-        return "The repair of this node needs a majority of other nodes. Not running: " + silent;
-      }
-      return present.values().stream().allMatch(other -> other.health().isDamaged())
-          ? "No node has intact data. Restore a backup, or see `relais cluster recover --help`"
-          : null;
     }
     List<String> contradicting =
         present.values().stream()

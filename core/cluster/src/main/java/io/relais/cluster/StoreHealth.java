@@ -12,14 +12,25 @@ import org.slf4j.LoggerFactory;
 public final class StoreHealth {
   private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
 
-  private volatile @Nullable String damage;
+  private volatile @Nullable StoreFailure damage;
   private volatile long cleanScrubMillis;
 
   StoreHealth() {}
 
   /// The error that names the damaged file. Null if no damage is known.
   public @Nullable String damage() {
+    StoreFailure known = damage;
+    return known == null ? null : String.valueOf(known.getMessage());
+  }
+
+  @Nullable StoreFailure failure() {
     return damage;
+  }
+
+  /// Whether data is known to be corrupt. A read error may be temporary.
+  boolean isCorrupt() {
+    StoreFailure known = damage;
+    return known != null && !known.isReadError();
   }
 
   /// When a scrub of all table files last ended without damage, in milliseconds since 1970. 0 if
@@ -28,11 +39,13 @@ public final class StoreHealth {
     return cleanScrubMillis;
   }
 
-  void onDamage(StoreFailure failure) {
+  synchronized void onDamage(StoreFailure failure) {
     if (damage == null) {
       LOG.error("The store is damaged. {}", failure.getMessage());
     }
-    damage = String.valueOf(failure.getMessage());
+    if (!isCorrupt()) {
+      damage = failure;
+    }
   }
 
   /// The damaged files have been set aside.
@@ -40,7 +53,11 @@ public final class StoreHealth {
     damage = null;
   }
 
-  void onCleanScrub(long nowMillis) {
+  synchronized void onCleanScrub(long nowMillis) {
+    if (damage != null && !isCorrupt()) {
+      LOG.info("All table files can be read again");
+      damage = null;
+    }
     cleanScrubMillis = nowMillis;
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.ManualClock;
+import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -44,7 +45,8 @@ class HealthMonitorTest {
 
   HealthMonitorTest() throws IOException {}
 
-  private void stepTwice(@Nullable String original, @Nullable String damage, Presence... others)
+  private void stepTwice(
+      @Nullable String original, @Nullable StoreFailure damage, Presence... others)
       throws IOException {
     for (int i = 0; i < 2; i++) {
       monitor.step(own, Majority.of(own, List.of(others)), VOTERS, original, damage);
@@ -54,12 +56,34 @@ class HealthMonitorTest {
 
   @Test
   void a_damaged_node_serves_until_the_others_can_do_without_it() throws IOException {
-    stepTwice(null, "9.sst", healthy("n2"));
+    StoreFailure damage = StoreFailure.damage("9.sst", null);
+    stepTwice(null, damage, healthy("n2"));
     assertThat(stored.phase()).isEqualTo(Membership.Phase.MEMBER);
 
-    assertThatThrownBy(() -> stepTwice(null, "9.sst", healthy("n2"), healthy("n3")))
+    assertThatThrownBy(() -> stepTwice(null, damage, healthy("n2"), healthy("n3")))
         .hasMessageContainingAll("The store is damaged", "9.sst");
     assertThat(stored.phase()).isEqualTo(Membership.Phase.DIFFERING);
+  }
+
+  @Test
+  void a_read_error_stops_the_node_but_does_not_mark_its_data() {
+    StoreFailure error = StoreFailure.readError("9.sst", null);
+
+    assertThatThrownBy(() -> stepTwice(null, error, healthy("n2"), healthy("n3")))
+        .hasMessageContainingAll("9.sst", "verifies its data");
+
+    assertThat(stored.phase()).isEqualTo(Membership.Phase.MEMBER);
+  }
+
+  @Test
+  void a_node_whose_log_stays_closed_stops_with_the_cause() throws IOException {
+    monitor.onLog("Input/output error");
+    stepTwice(null, null);
+
+    clock.advance(HealthMonitor.CLOSED_LOG_GRACE_PERIOD);
+    monitor.onLog("Input/output error");
+
+    assertThatThrownBy(() -> stepTwice(null, null)).hasMessage("Input/output error");
   }
 
   @Test

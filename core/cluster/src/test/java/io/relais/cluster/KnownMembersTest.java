@@ -28,7 +28,8 @@ class KnownMembersTest {
         new ClusterSettings("a", OWN, OWN, FIRST, null, null, data, Duration.ZERO, 0, null);
     return new KnownMembers(
         settings,
-        data,
+        new MembershipFiles(data).read(),
+        new MembershipFiles(data),
         failure -> {
           throw new AssertionError(failure);
         });

@@ -23,8 +23,8 @@ class MilestonesTest {
   }
 
   private static boolean contradict(Milestones first, Milestones second) {
-    return new Health(1, false, false, false, 0, first.all(), 0)
-        .contradicts(new Health(2, false, false, false, 0, second.all(), 0));
+    return new Health(1, false, false, false, 0, first.all(), 0, -1)
+        .contradicts(new Health(2, false, false, false, 0, second.all(), 0, -1));
   }
 
   @Test

@@ -65,4 +65,16 @@ class NodeProblemsTest {
 
     assertThat(see(Duration.ZERO, slow)).isEmpty();
   }
+
+  @Test
+  void with_two_nodes_no_repair_is_promised() {
+    Presence intact = TestPresence.of("n1").among("n1", "n2").build();
+    Presence damaged = TestPresence.of("n2").among("n1", "n2").damaged().build();
+
+    problems.update(intact, List.of(intact, damaged), Map.of());
+
+    assertThat(problems.all().getFirst().message())
+        .contains("relais cluster recover")
+        .doesNotContain("copies");
+  }
 }

@@ -134,7 +134,7 @@ class ReplicatedOrderTest {
             },
             null,
             null,
-            new KnownMembers(settings, data, _ -> {}),
+            new KnownMembers(settings, null, _ -> {}, _ -> {}),
             0);
     assertThat(order.join()).isTrue();
     clock.advance(Duration.ofSeconds(1));

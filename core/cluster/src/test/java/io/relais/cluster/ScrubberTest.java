@@ -21,13 +21,18 @@ class ScrubberTest {
   private final StoreHealth health = new StoreHealth();
   private final List<Duration> waits = new ArrayList<>();
   private int intactPasses;
+  private StoreFailure failure = StoreFailure.damage("9.sst has a wrong checksum", null);
+  private final Tables tables =
+      (Tables)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(), new Class<?>[] {Tables.class}, new TwoFiles());
 
   /// Two files of 64 MiB.
   private final class TwoFiles implements InvocationHandler {
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {
       if (intactPasses-- == 0) {
-        throw StoreFailure.damage("9.sst has a wrong checksum", null);
+        throw failure;
       }
       var afterFile = (LongPredicate) arguments[0];
       assertThat(LongStream.of(64 << 20, 64 << 20).allMatch(afterFile)).isTrue();
@@ -36,13 +41,20 @@ class ScrubberTest {
   }
 
   @Test
+  void a_clean_pass_clears_a_read_error() {
+    failure = StoreFailure.readError("9.sst: Input/output error", null);
+    List<Boolean> wasDamaged = new ArrayList<>();
+
+    new Scrubber(tables, health, clock)
+        .run(time -> wasDamaged.add(health.damage() != null) && time.toMinutes() == 0);
+
+    assertThat(wasDamaged).containsExactly(false, true, true, true, false);
+  }
+
+  @Test
   void it_reads_at_a_limited_rate_notes_each_clean_pass_and_stops_at_damage() {
     intactPasses = 1;
     long startMillis = clock.millis();
-    var tables =
-        (Tables)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Tables.class}, new TwoFiles());
 
     new Scrubber(tables, health, clock)
         .run(

@@ -27,7 +27,17 @@ class StartWatchTest {
     var watch =
         new StartWatch(
             new ClusterSettings("a", own, own, roster, null, null, data, Duration.ZERO, 0, null),
-            () -> new StartDiagnosis.Situation(removed, "", null, true, Map.of(), Map.of(), 1),
+            () ->
+                new StartDiagnosis.Situation(
+                    removed,
+                    "",
+                    null,
+                    true,
+                    Map.of(),
+                    Map.of(),
+                    1,
+                    false,
+                    new RecoveryAdvice.Copy("a", true, 1)),
             clock);
 
     try {

@@ -3,6 +3,7 @@ package io.relais.cluster;
 import static io.relais.cluster.Fakes.fake;
 import static io.relais.cluster.TestPresence.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.Membership.Phase;
 import io.relais.cluster.Startup.Step;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +33,11 @@ class StartupTest {
   private final CompletableFuture<Boolean> leaderResponse = new CompletableFuture<>();
 
   private Startup startup(Phase phase) throws IOException {
+    return startup(
+        phase, phase == Phase.DIFFERING ? Verdict.Kind.WITNESS : Verdict.Kind.INTACT, false);
+  }
+
+  private Startup startup(Phase phase, Verdict.Kind kind, boolean isReadError) throws IOException {
     InetSocketAddress address = TestPresence.address("n1");
     var settings =
         new ClusterSettings(
@@ -71,7 +78,8 @@ class StartupTest {
                   default -> record(method, null);
                 });
     var members = new KnownMembers(settings, membership, _ -> {}, _ -> {});
-    return new Startup(settings, members, peers, node, clock);
+    var verdict = new AtomicReference<>(new Verdict(kind, membership, 0, "", isReadError));
+    return new Startup(settings, members, verdict, peers, node, clock);
   }
 
   private @Nullable Object record(String event, @Nullable Object result) {
@@ -111,6 +119,27 @@ class StartupTest {
     run(startup);
 
     assertThat(events).contains("askLeader");
+  }
+
+  @Test
+  void a_node_with_a_damaged_log_never_opens_it() throws Exception {
+    present.put("n2", healthy("n2"));
+
+    run(startup(Phase.MEMBER, Verdict.Kind.DAMAGED_LOG, false));
+
+    assertThat(events).containsExactly("askLeader");
+  }
+
+  @Test
+  void unreadable_files_are_inspected_again_while_no_node_can_repair_them() throws Exception {
+    present.put("n2", TestPresence.of("n2").damaged().build());
+    Startup startup = startup(Phase.MEMBER, Verdict.Kind.WITNESS, true);
+    run(startup);
+
+    clock.advance(Duration.ofSeconds(15));
+
+    assertThatThrownBy(startup::step).isInstanceOf(StartAgainException.class);
+    assertThat(events).doesNotContain("setDataAside");
   }
 
   @Test

@@ -115,6 +115,6 @@ public final class TestPresence {
         applied,
         Peers.REQUESTS,
         null,
-        new Health(process, isDamaged, wasRepaired, isAside, diskWaitMillis, milestones, 0));
+        new Health(process, isDamaged, wasRepaired, isAside, diskWaitMillis, milestones, 0, -1));
   }
 }

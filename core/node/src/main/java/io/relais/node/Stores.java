@@ -117,7 +117,10 @@ final class Stores {
           failed);
     }
     if (directory != null) {
-      ClusterNode.requireSingle(directory.path());
+      ClusterNode.requireSingle(directory.path(), directory.engine());
+      if (!directory.hasTables()) { // first, because a raised format says that the tables exist
+        directory.openTables(cacheBytes).close();
+      }
       DataDirectory.raiseFormat(directory.path()); // a cluster does that when it is finalized
     }
     Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);

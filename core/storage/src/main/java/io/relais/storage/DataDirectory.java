@@ -67,6 +67,9 @@ public final class DataDirectory implements AutoCloseable {
   /// The last known IP addresses of the members of a cluster.
   public static final String ADDRESSES = "addresses";
 
+  /// A second copy of a member's cluster ID and roster, which outlasts a repair.
+  public static final String MEMBERSHIP = "membership";
+
   /// The names of the node's own files, as regular expressions.
   private static final List<String> OURS =
       List.of(
@@ -91,6 +94,7 @@ public final class DataDirectory implements AutoCloseable {
           "cluster-[0-9a-f-]{36}",
           BEFORE_REPAIR,
           ADDRESSES,
+          MEMBERSHIP + "(\\.new)?",
           "recovery(\\.new)?",
           "before-recovery-.+");
 
@@ -131,6 +135,11 @@ public final class DataDirectory implements AutoCloseable {
     if (!Files.exists(file) || StoreFormat.parse(Files.readString(file)).orElse(0) < needed) {
       PrivateFiles.write(file, StoreFormat.line(needed));
     }
+  }
+
+  /// Whether a node has stored data in a directory. Until then, the format is not raised.
+  public static boolean wasUsed(Path path) throws IOException {
+    return format(path) > StoreFormat.OLDEST;
   }
 
   /// @param instead what the user can do if it is in use

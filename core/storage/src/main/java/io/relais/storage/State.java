@@ -119,6 +119,11 @@ public final class State implements KeptState, AutoCloseable {
     return metaIn(tables).position();
   }
 
+  /// The [#logTimeMillis] that a state in these tables would have.
+  public static long logTimeIn(Tables tables) {
+    return metaIn(tables).logTimeMillis();
+  }
+
   private static Meta metaIn(Tables tables) {
     byte[] stored = tables.get(Keys.first(Keys.META));
     return stored == null ? Meta.EMPTY : Meta.read(new ByteReader(stored));

@@ -1,11 +1,11 @@
 package io.relais.cluster;
 
+import static io.relais.cluster.StoreCluster.ENGINES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Roster;
-import io.relais.plugins.raft.Raft;
 import io.relais.plugins.rocksdb.RocksEngine;
 import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
@@ -22,7 +22,6 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,14 +40,18 @@ class NodeFilesTest {
   }
 
   private NodeFiles open() throws IOException {
-    return new NodeFiles(data, new Engines(new RocksEngine(), 1 << 20, new Raft()));
+    return new NodeFiles(data, ENGINES);
   }
 
   private void fill(int index) throws IOException {
     NodeFiles files = open();
     files.makeFirstCheckpoint(new Position(1, index));
     var roster = Roster.ofFounders(Map.of("n1", InetSocketAddress.createUnresolved("h", 1)));
-    new Membership(Membership.Phase.JOINING, CLUSTER, "n1", roster, "raft").write(files.logFolder);
+    new MembershipFiles(data)
+        .write(new Membership(Membership.Phase.COPYING, CLUSTER, "n1", roster, "raft"));
+    Path votes =
+        Files.createDirectories(files.logFolder.resolve(CLUSTER + "/current")).resolve("raft-meta");
+    Files.writeString(votes, "term=1\nvotedFor=\n");
   }
 
   private void assertEmptyWithFirstDataKept() throws IOException {
@@ -58,6 +61,7 @@ class NodeFilesTest {
     assertThat(kept.resolve("state/CURRENT")).exists();
     assertThat(kept.resolve("checkpoints/%019d-1".formatted(5))).exists();
     assertThat(kept.resolve("log/cluster")).exists();
+    assertThat(new MembershipFiles(data).read()).extracting(Membership::cluster).isEqualTo(CLUSTER);
   }
 
   @Test
@@ -135,13 +139,14 @@ class NodeFilesTest {
   }
 
   private int repairsAtStart() throws IOException {
-    var repairs = new AtomicInteger();
-    Membership own = Objects.requireNonNull(Membership.read(data.resolve("log")));
-    try (EntryApplier entries = open().open(own, Clock.SYSTEM, repairs::incrementAndGet)) {
+    Verdict verdict = DataInspection.inspect(data, ENGINES);
+    open().follow(verdict);
+    Membership own = Objects.requireNonNull(verdict.membership());
+    try (EntryApplier entries = open().open(own, Clock.SYSTEM)) {
       assertThat(entries.last()).isEqualTo(new Position(1, 5));
       entries.own.state.close();
     }
-    return repairs.get();
+    return verdict.kind() == Verdict.Kind.INTACT ? 0 : 1;
   }
 
   @Test

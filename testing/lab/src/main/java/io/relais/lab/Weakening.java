@@ -24,6 +24,12 @@ public enum Weakening {
           "plugins/raft/RaftSettings",
           "sizes(all);",
           "sizes(all); RaftServerConfigKeys.Log.setUnsafeFlushEnabled(all, true);"),
+      new Edit("cluster/AppliedMark", "file.write(bytes, 0);", "file.size();"),
+      new Edit("cluster/DataInspection", "tablesTimeMillis > checkpointTimeMillis", "false"),
+      new Edit(
+          "plugins/raft/LogInspection",
+          "stored = Math.max(stored, Math.max(expected.checkpoint(), expected.applied()));",
+          "stored = -1;"),
       new Edit("plugins/raft/SyncedMark", "if (index > written)", "if (false)")),
 
   /// Only the node of a publisher knows which of its QoS 2 messages are not released yet.

@@ -75,8 +75,10 @@ public final class SimulatedDisk {
   void setDataAside() {
     Map<String, InetAddress> kept = addresses;
     boolean hadData = hasDataSetAside || isDamaged || !applied.equals(Position.NONE);
+    Membership former = membership;
     erase();
     addresses = kept;
+    membership = former;
     hasDataSetAside = hadData;
   }
 
@@ -108,6 +110,12 @@ public final class SimulatedDisk {
   /// Whether the node has finished joining, and its data is intact.
   public boolean hasGoodData() {
     return !isDamaged && membership != null && membership.phase() == Membership.Phase.MEMBER;
+  }
+
+  Verdict inspect() {
+    return isWitness()
+        ? new Verdict(Verdict.Kind.WITNESS, membership, applied.index(), "It was marked", false)
+        : Verdict.intact(membership, applied.index());
   }
 
   public boolean isWitness() {

@@ -81,6 +81,10 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     if (hasData) {
       throw new IllegalStateException("The data of a member counts as that of a single node");
     }
+    if (found.phase() == Membership.Phase.CREATING
+        && (disk.hasDataSetAside || disk.membership != null)) {
+      throw new IllegalStateException("A former member creates a second cluster");
+    }
   }
 
   @Override
@@ -100,7 +104,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   }
 
   @Override
-  public EntryApplier openData(Membership own, Runnable onRepair) {
+  public EntryApplier openData(Membership own) {
     if (disk.checkpoint.at().index() > disk.applied.index()) { // it was downloaded
       disk.tables = SimulatedDisk.copyOf(disk.checkpoint.tables());
       disk.applied = disk.checkpoint.at();
@@ -112,6 +116,9 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     entries = opened;
     return opened;
   }
+
+  @Override
+  public void useDownloadedCheckpoint() {} // accepting it has emptied the log
 
   @Override
   public void storeTerms(List<Milestone> starts) {

@@ -111,7 +111,7 @@ public final class SteppedStore {
     diagnosis = new StartDiagnosis(settings, clock);
     diagnoses = new Interval(clock, Duration.ofMillis(300));
     machine = new SimulatedMachine(disk, surroundings, health, clock, random);
-    member = new ClusterMember(settings, members, machine, health, clock);
+    member = new ClusterMember(settings, members, disk.inspect(), machine, health, clock);
   }
 
   private static void fail(Throwable cause) {

@@ -64,10 +64,27 @@ public interface Consensus {
     void onUnreachable(String node);
   }
 
+  /// What a node's other files say about its log. An index of -1 stands for no entry.
+  ///
+  /// @param checkpoint the last entry in the newest checkpoint
+  /// @param resumesAfter the last entry in the data that the node continues with
+  /// @param applied an entry that the node has certainly applied
+  record Expected(long checkpoint, long resumesAfter, long applied) {}
+
   /// The files of a log that is not open. Reading them needs no leader, and changes nothing.
   interface StoredLog {
     /// The index up to which the entries are known to be committed; -1: none is.
     long committed() throws IOException;
+
+    /// Checks that the log has every entry that the node needs or is known to have stored, and a
+    /// record of its votes. An incomplete end after these entries is not damage.
+    ///
+    /// @param expected null: the entries are obsolete, because a downloaded checkpoint replaces
+    ///   them
+    /// @param hasJoined whether the node has finished a start with this log
+    /// @throws LogFailure if the log is damaged
+    /// @throws IOException if a file cannot be read
+    void check(@Nullable Expected expected, boolean hasJoined) throws IOException;
 
     /// Passes on entries in their order, until one is damaged or missing.
     ///

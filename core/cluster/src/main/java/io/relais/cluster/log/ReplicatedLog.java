@@ -95,6 +95,11 @@ public interface ReplicatedLog extends AutoCloseable {
     return false;
   }
 
+  /// Why the log has closed itself. Null while it is open, and after [#close].
+  default @Nullable String closeReason() {
+    return null;
+  }
+
   /// The node that accepts entries; null: there is no leader now. This is fast enough to call for
   /// each entry.
   @Nullable String leader();

@@ -15,6 +15,8 @@ import java.util.List;
 /// @param diskWaitMillis how long its log has lately waited for its disk
 /// @param milestones some of the entries that it has applied, including the last one
 /// @param logTimeMillis its current log time; 0: it is still starting, or has version 1.2
+/// @param lastEntryAtStart the last entry that its files had or should have had at its start; -1:
+///   unknown
 public record Health(
     long process,
     boolean isDamaged,
@@ -22,9 +24,10 @@ public record Health(
     boolean hasSteppedAside,
     int diskWaitMillis,
     List<Milestone> milestones,
-    long logTimeMillis) {
+    long logTimeMillis,
+    long lastEntryAtStart) {
   /// Of a node up to version 1.1, which does not report its health.
-  public static final Health UNKNOWN = new Health(0, false, false, false, 0, List.of(), 0);
+  public static final Health UNKNOWN = new Health(0, false, false, false, 0, List.of(), 0, -1);
 
   public boolean isKnown() {
     return process != 0;
@@ -49,6 +52,7 @@ public record Health(
       out.writeLong(milestone.logTimeMillis());
     }
     out.writeLong(logTimeMillis);
+    out.writeLong(lastEntryAtStart);
   }
 
   static Health read(DataInputStream in) throws IOException {
@@ -59,7 +63,8 @@ public record Health(
         in.readBoolean(),
         in.readInt(),
         readMilestones(in),
-        Presence.added(in::readLong, 0L));
+        Presence.added(in::readLong, 0L),
+        Presence.added(in::readLong, -1L));
   }
 
   private static List<Milestone> readMilestones(DataInputStream in) throws IOException {

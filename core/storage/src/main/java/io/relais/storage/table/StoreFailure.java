@@ -7,28 +7,44 @@ import org.jspecify.annotations.Nullable;
 public final class StoreFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final boolean isDamage;
+  private enum Kind {
+    OTHER,
+    CORRUPTION,
+    READ_ERROR
+  }
+
+  private final Kind kind;
 
   public StoreFailure(String message) {
-    this(message, null, false);
+    this(message, null, Kind.OTHER);
   }
 
   public StoreFailure(String message, Throwable cause) {
-    this(message, cause, cause instanceof StoreFailure failure && failure.isDamage);
+    this(message, cause, cause instanceof StoreFailure failure ? failure.kind : Kind.OTHER);
   }
 
-  private StoreFailure(String message, @Nullable Throwable cause, boolean isDamage) {
+  private StoreFailure(String message, @Nullable Throwable cause, Kind kind) {
     super(message, cause);
-    this.isDamage = isDamage;
+    this.kind = kind;
   }
 
-  /// See [#isDamage].
+  /// Stored data is corrupt or missing, so a restart or more disk space cannot help.
   public static StoreFailure damage(String message, @Nullable Throwable cause) {
-    return new StoreFailure(message, cause, true);
+    return new StoreFailure(message, cause, Kind.CORRUPTION);
   }
 
-  /// Whether stored data is corrupt or missing, so that a restart or more disk space cannot help.
+  /// See [#isReadError].
+  public static StoreFailure readError(String message, @Nullable Throwable cause) {
+    return new StoreFailure(message, cause, Kind.READ_ERROR);
+  }
+
+  /// Whether stored data is corrupt, missing or unreadable.
   public boolean isDamage() {
-    return isDamage;
+    return kind != Kind.OTHER;
+  }
+
+  /// Whether the disk has failed a read. The cause can be a bad sector, but also a short outage.
+  public boolean isReadError() {
+    return kind == Kind.READ_ERROR;
   }
 }

@@ -34,7 +34,7 @@ public interface TableEngine {
   ///
   /// @throws StoreFailure with the name of a damaged file
   default void verify(Path folder) throws IOException {
-    requireNone(checkCompleteLog(folder));
+    checkCheckpoint(folder);
     try (Tables tables = openToRead(folder, 1 << 20)) {
       tables.verify();
     }
@@ -49,8 +49,13 @@ public interface TableEngine {
     }
   }
 
-  /// Like [#checkLog], for a checkpoint. Its log was synced, so an incomplete end is damage too.
-  List<Damage> checkCompleteLog(Path folder) throws IOException;
+  /// Checks that no part of a checkpoint is missing, without reading its table files completely.
+  ///
+  /// @throws StoreFailure with the name of a damaged file
+  void checkCheckpoint(Path folder) throws IOException;
+
+  /// The same for tables that a node has written to. It finds losses that [#open] would overlook.
+  void checkFiles(Path folder) throws IOException;
 
   /// Checks the logs of tables that nobody has open.
   ///

@@ -123,6 +123,7 @@ public final class StoreCheck {
       try (Tables tables = directory.openTablesToRead(CACHE_BYTES)) {
         try {
           tables.verify();
+          directory.engine().checkFiles(state);
         } catch (StoreFailure e) {
           found.damage(state.toString(), String.valueOf(e.getMessage()));
         }

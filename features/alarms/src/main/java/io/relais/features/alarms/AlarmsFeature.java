@@ -156,7 +156,7 @@ public final class AlarmsFeature implements Feature {
     ClusterView view = store.cluster();
     List<NodeProblem> problems = store.nodeProblems();
     cluster.checkStores(
-        store.health().damage(), problems, view != null && view.addresses().size() > 1);
+        store.health().damage(), problems, view == null ? 1 : view.addresses().size());
     if (view != null) {
       ClusterControl control = store.control();
       cluster.checkNodes(

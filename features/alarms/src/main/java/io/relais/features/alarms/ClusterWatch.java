@@ -96,12 +96,13 @@ final class ClusterWatch {
   /// Also for a single node.
   ///
   /// @param ownDamage the error that names a damaged file of this node; null: there is none
-  void checkStores(@Nullable String ownDamage, List<NodeProblem> problems, boolean hasOtherNodes) {
+  /// @param nodes 1 on a single node
+  void checkStores(@Nullable String ownDamage, List<NodeProblem> problems, int nodes) {
     Map<String, String> damaged = messages(problems, NodeProblem.Kind.DAMAGED);
     if (ownDamage != null) {
       String advice =
-          hasOtherNodes
-              ? "the node exits when the other nodes can form a majority, and copies their data at its next start; check its disk"
+          nodes > 1
+              ? NodeProblem.repairAdvice(nodes)
               : "the node stops when it reads this file, and backups fail; check the disk, and restore a backup";
       damaged.put(
           ownNode, "the data of %s is damaged (%s); %s".formatted(ownNode, ownDamage, advice));

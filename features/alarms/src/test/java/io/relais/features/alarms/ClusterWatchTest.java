@@ -79,8 +79,8 @@ class ClusterWatchTest implements Alarms.Listener {
   @Test
   void damage_to_the_own_store_is_one_alarm() {
     problems = List.of(new NodeProblem(NodeProblem.Kind.DAMAGED, "n1", "it is damaged"));
-    watch.checkStores("9.sst", problems, true);
-    watch.checkStores(null, List.of(), true);
+    watch.checkStores("9.sst", problems, 3);
+    watch.checkStores(null, List.of(), 3);
     assertThat(events).containsExactly("+store-damaged", "-store-damaged");
   }
 

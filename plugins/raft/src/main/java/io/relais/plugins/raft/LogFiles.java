@@ -3,24 +3,13 @@ package io.relais.plugins.raft;
 import io.relais.cluster.log.Consensus;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the files of a [RaftLog] that is not open. That needs no leader, and changes nothing.
 public final class LogFiles implements Consensus.StoredLog {
-  private static final Pattern NAME =
-      Pattern.compile(RaftLog.SEGMENT + "(?:inprogress_)?(\\d+)(?:-\\d+)?");
-
   private final Path root;
 
   /// @param folder as in [Consensus.Settings]
@@ -34,56 +23,34 @@ public final class LogFiles implements Consensus.StoredLog {
   }
 
   @Override
+  public void check(Consensus.@Nullable Expected expected, boolean hasJoined) throws IOException {
+    var inspection = new LogInspection(root);
+    if (expected != null) {
+      var unused = inspection.checkEntries(expected);
+    }
+    inspection.checkVotes(hasJoined || expected == null);
+    inspection.checkVoters(hasJoined && expected != null);
+  }
+
+  @Override
   public long read(long after, long last, BiConsumer<Position, byte[]> each) throws IOException {
     long reached = after;
-    NavigableMap<Long, Path> files = last > after ? files() : new TreeMap<>();
-    while (reached < last) {
-      Map.Entry<Long, Path> file = files.floorEntry(reached + 1);
-      if (file == null) {
-        break;
-      }
-      files.headMap(file.getKey(), true).clear();
-      byte[] bytes = Files.readAllBytes(file.getValue());
-      int at = LogTail.HEADER.length;
-      for (long index = file.getKey(); index <= last && at < bytes.length; index++) {
-        int size = LogTail.entrySize(bytes, at);
-        if (size == 0) {
-          break;
-        }
-        if (index > reached) {
-          pass(CodedInputStream.newInstance(bytes, at, size), each);
-          reached = index;
-        }
-        at += size;
+    for (Segment segment : Segment.allIn(root.resolve("current"))) {
+      long next = reached + 1;
+      if (segment.first() <= next && next <= Math.min(segment.last(), last)) {
+        Segment.Contents contents =
+            segment.read(
+                entry -> {
+                  long index = entry.getIndex();
+                  if (index >= next && index <= last && entry.hasStateMachineLogEntry()) {
+                    each.accept(
+                        new Position(entry.getTerm(), index),
+                        entry.getStateMachineLogEntry().getLogData().toByteArray());
+                  }
+                });
+        reached = Math.clamp(contents.last(), reached, last);
       }
     }
     return reached;
-  }
-
-  private static void pass(CodedInputStream from, BiConsumer<Position, byte[]> to)
-      throws IOException {
-    LogEntryProto entry = LogEntryProto.parseFrom(from.readByteArray());
-    if (entry.hasStateMachineLogEntry()) {
-      to.accept(
-          new Position(entry.getTerm(), entry.getIndex()),
-          entry.getStateMachineLogEntry().getLogData().toByteArray());
-    }
-  }
-
-  /// By the index of their first entry.
-  private NavigableMap<Long, Path> files() throws IOException {
-    NavigableMap<Long, Path> found = new TreeMap<>();
-    Path folder = root.resolve("current");
-    if (Files.isDirectory(folder)) {
-      try (Stream<Path> files = Files.list(folder)) {
-        for (Path file : files.toList()) {
-          Matcher name = NAME.matcher(file.getFileName().toString());
-          if (name.matches()) {
-            found.put(Long.parseLong(name.group(1)), file);
-          }
-        }
-      }
-    }
-    return found;
   }
 }

@@ -34,8 +34,9 @@ final class LogFolder {
     }
     changes.ifChanged(
         () -> {
-          syncNewFiles();
+          // First the names. A truncated file next to its deleted successors would look like a gap.
           PrivateFiles.sync(folder);
+          syncNewFiles();
         });
   }
 

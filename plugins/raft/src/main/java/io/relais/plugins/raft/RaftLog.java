@@ -5,6 +5,7 @@ import io.relais.cluster.log.Consensus.Settings;
 import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.peer.Receipt;
 import io.relais.cluster.peer.Roster;
+import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -68,6 +69,7 @@ public final class RaftLog implements Consensus.Log {
   private final Thread watcher =
       Thread.ofPlatform().daemon().name("relais-log-watch").unstarted(this::watch);
   private volatile boolean closed;
+  private volatile @Nullable Throwable readFailure;
 
   /// Opens the log, and starts to pass its entries to the replica.
   ///
@@ -98,6 +100,7 @@ public final class RaftLog implements Consensus.Log {
     try {
       server.start();
       ratis.keepCommitSignals(division);
+      ratis.watchReads(division, e -> readFailure = e);
     } catch (IOException | CompletionException e) {
       close(); // releases the lock on the folder, because the node may repair itself
       throw failureToOpen(e);
@@ -114,7 +117,10 @@ public final class RaftLog implements Consensus.Log {
   private LogFailure failureToOpen(Exception failure) {
     Optional<Throwable> damage =
         Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-            .filter(cause -> cause instanceof LogTail.Damaged || cause instanceof ChecksumException)
+            .filter(
+                cause ->
+                    cause instanceof LogFailure found && found.isDamage()
+                        || cause instanceof ChecksumException)
             .findFirst();
     if (damage.isPresent()) {
       return new LogFailure(
@@ -160,6 +166,7 @@ public final class RaftLog implements Consensus.Log {
         String name = file.getFileName().toString();
         if (name.startsWith(SEGMENT) || name.equals(SyncedMark.FILE)) {
           Files.delete(file);
+          PrivateFiles.sync(file.resolveSibling(".")); // old entries must not come back
         }
       }
     }
@@ -202,6 +209,27 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public boolean hasClosed() {
     return !division.getInfo().isAlive();
+  }
+
+  @Override
+  public @Nullable String closeReason() {
+    if (closed || !hasClosed()) {
+      return null;
+    }
+    Throwable failure = readFailure;
+    if (failure != null) {
+      return "The cluster log in %s cannot be read: %s. Check the disk"
+          .formatted(settings.folder(), rootCause(failure));
+    }
+    return voters().contains(settings.node()) || nonVoters().contains(settings.node())
+        ? "The cluster log has closed unexpectedly. Look for an error from Ratis above"
+        : "This node has lost its vote. If it was being removed, run `relais ctl cluster remove` again";
+  }
+
+  /// Only the innermost exception says what is wrong with the disk.
+  static Throwable rootCause(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return cause == null ? failure : rootCause(cause);
   }
 
   @Override

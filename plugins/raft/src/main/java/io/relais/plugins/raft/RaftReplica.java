@@ -2,6 +2,7 @@ package io.relais.plugins.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.cluster.log.Consensus.Expected;
 import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.log.ReplicatedLog.Replica;
@@ -60,7 +61,12 @@ final class RaftReplica extends BaseStateMachine {
     division = server.getDivision(group);
     Path root = storage.getStorageDir().getRoot().toPath();
     Path entries = storage.getStorageDir().getCurrentDir().toPath();
-    LogTail.repair(entries, SyncedMark.read(root), replica.newestCheckpoint().index());
+    // The node may have waited for its peers for a long time since it has inspected its files.
+    long checkpoint = replica.newestCheckpoint().index();
+    for (Segment.Contents intact :
+        new LogInspection(root).checkEntries(new Expected(checkpoint, checkpoint, -1))) {
+      LogTail.repair(intact);
+    }
     folder = new LogFolder(entries);
     folder.sync();
     getLifeCycle()
@@ -117,10 +123,7 @@ final class RaftReplica extends BaseStateMachine {
   /// Any thread.
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-    Throwable root = cause;
-    while (root.getCause() != null) {
-      root = root.getCause(); // only this one says what is wrong with the disk
-    }
+    Throwable root = RaftLog.rootCause(cause);
     failed.accept(new LogFailure("The cluster log cannot be written: " + root.getMessage(), cause));
   }
 

@@ -2,7 +2,10 @@ package io.relais.plugins.raft;
 
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -34,6 +38,7 @@ final class RatisInternals {
   private final Field state;
   private final Method updater;
   private final Field updaterSignal;
+  private final Field updaterLog;
   private final Field writer;
   private final Field writeBuffer;
 
@@ -51,6 +56,7 @@ final class RatisInternals {
       state = server.getDeclaredField("state");
       updater = state.getType().getDeclaredMethod("getStateMachineUpdater");
       updaterSignal = updater.getReturnType().getDeclaredField("awaitForSignal");
+      updaterLog = updater.getReturnType().getDeclaredField("raftLog");
       writer = SegmentedRaftLog.class.getDeclaredField("fileLogWorker");
       writeBuffer = writer.getType().getDeclaredField("writeBuffer");
       replaceTimers();
@@ -70,6 +76,7 @@ final class RatisInternals {
           state,
           updater,
           updaterSignal,
+          updaterLog,
           writer,
           writeBuffer
         },
@@ -138,6 +145,26 @@ final class RatisInternals {
   /// Without this, the thread that applies entries can sleep through a commit for 100 ms.
   void keepCommitSignals(RaftServer.Division division) {
     set(updaterSignal, call(updater, get(state, division)), new KeptSignal(Duration.ofSeconds(1)));
+  }
+
+  /// Reports why the thread that applies entries could not read one. Ratis then closes the log
+  /// without passing on the exception.
+  void watchReads(RaftServer.Division division, Consumer<Throwable> failed) {
+    Object log = division.getRaftLog();
+    Class<?> type = updaterLog.getType();
+    InvocationHandler watcher =
+        (proxy, method, arguments) -> {
+          try {
+            return method.invoke(log, arguments);
+          } catch (InvocationTargetException e) {
+            failed.accept(e.getTargetException());
+            throw e.getTargetException();
+          }
+        };
+    set(
+        updaterLog,
+        call(updater, get(state, division)),
+        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, watcher));
   }
 
   /// Only the thread that writes the log may use it.

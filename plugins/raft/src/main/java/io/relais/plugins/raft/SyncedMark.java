@@ -1,5 +1,7 @@
 package io.relais.plugins.raft;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.relais.storage.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// A file that says how far the log was certainly synced, for [LogTail]. It has the index of the
-/// last applied entry: Ratis applies only what this node has synced, and no leader takes such an
-/// entry back.
+/// A file that says how far the log was certainly synced, for the [LogInspection]. It has the index
+/// of the last applied entry: Ratis applies only what this node has synced, and no leader takes
+/// such an entry back.
 ///
 /// Owner: the thread that opens the log, then its own thread.
 ///
@@ -38,14 +40,11 @@ final class SyncedMark implements AutoCloseable {
     var unused = writer.scheduleWithFixedDelay(this::write, 1, 1, TimeUnit.SECONDS);
   }
 
-  /// @return -1 if there is no mark yet
+  /// @return -1 if there is no valid mark. That is not damage, because no entry depends on the mark
   static long read(Path folder) throws IOException {
     Path file = folder.resolve(FILE);
-    try {
-      return Files.exists(file) ? Long.parseLong(Files.readString(file).strip()) : -1;
-    } catch (NumberFormatException e) {
-      throw new IOException(file + " is damaged: it must contain a number", e);
-    }
+    String mark = Files.notExists(file) ? "" : Files.readString(file, ISO_8859_1).strip();
+    return mark.matches("\\d{1,18}") ? Long.parseLong(mark) : -1;
   }
 
   private void write() {

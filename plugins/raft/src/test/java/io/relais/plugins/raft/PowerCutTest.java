@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// One Raft log, with the files that a power cut or a bad disk leaves.
@@ -99,6 +100,7 @@ class PowerCutTest {
     @Override
     public void apply(Position at, byte[] entry) {
       applied.add((char) entry[0]);
+      onApplied.run();
     }
 
     @Override
@@ -111,6 +113,8 @@ class PowerCutTest {
       throw new AssertionError("no other node has a checkpoint");
     }
   }
+
+  private volatile Runnable onApplied = () -> {};
 
   @TempDir static Path shared;
   @TempDir Path folder;
@@ -183,6 +187,36 @@ class PowerCutTest {
     assertThatThrownBy(() -> open("n1"))
         .isInstanceOf(LogFailure.class)
         .hasMessageContaining("the log ends at entry " + index('a'));
+  }
+
+  /// Ratis drops a former leader's entries in two steps: it truncates the file, and renames it.
+  @ParameterizedTest
+  @CsvSource({"log_2-9, abcde", "log_2-4, abce"})
+  void a_node_finishes_a_truncation_that_a_crash_has_interrupted(String name, String letters)
+      throws IOException {
+    prepare();
+    markAsSynced(index('b'));
+    Files.move(newestFile(), newestFile().resolveSibling(name));
+
+    write("e");
+
+    assertThat(applied.stream().map(String::valueOf))
+        .containsExactly(letters.split("", letters.length()));
+  }
+
+  @Test
+  void a_log_that_cannot_read_an_entry_closes_and_names_the_cause() throws IOException {
+    prepare();
+    write("e");
+    write("f"); // Ratis caches the two newest files
+    Path second = root().resolve("current/log_2-5");
+    onApplied = () -> assertThat(second.toFile().delete()).isTrue();
+
+    try (RaftLog log = open("n1")) {
+      await(log::hasClosed);
+
+      assertThat(log.closeReason()).contains("cannot be read", second.toString());
+    }
   }
 
   @Test

@@ -12,7 +12,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -73,10 +72,6 @@ class RaftLogTest {
   private static final Duration ELECTION = Duration.ofMillis(300);
   private static final UUID CLUSTER = UUID.randomUUID();
   private static final List<String> ALL = List.of("n1", "n2", "n3");
-
-  /// Below those that the system hands out, so that nobody takes the port of a stopped node.
-  private static final AtomicInteger PORTS =
-      new AtomicInteger(12_000 + (int) (ProcessHandle.current().pid() % 15) * 200);
 
   /// What a node has on disk besides its log.
   private record Checkpoint(Position at, List<String> entries) {
@@ -139,20 +134,11 @@ class RaftLogTest {
 
   @BeforeEach
   void start() {
-    List.of("n1", "n2", "n3", "n4").forEach(node -> addresses.put(node, freeAddress()));
+    List.of("n1", "n2", "n3", "n4").forEach(node -> addresses.put(node, TestPorts.free()));
     Map<String, InetSocketAddress> members = new TreeMap<>();
-    addresses.keySet().forEach(node -> members.put(node, freeAddress()));
+    addresses.keySet().forEach(node -> members.put(node, TestPorts.free()));
     members.keySet().forEach(node -> links.put(node, new TestLinks(node, members)));
     ALL.forEach(node -> open(node, ALL));
-  }
-
-  private static InetSocketAddress freeAddress() {
-    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), PORTS.getAndIncrement());
-    try (var _ = new ServerSocket(address.getPort(), 1, address.getAddress())) {
-      return address;
-    } catch (IOException inUse) {
-      return freeAddress();
-    }
   }
 
   private Consensus.Settings settings(String node, Path in, List<String> founders) {

@@ -3,12 +3,14 @@ package io.relais.plugins.rocksdb;
 import io.relais.storage.table.TableEngine.Damage;
 import io.relais.storage.table.Writes;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -59,14 +61,27 @@ public final class LogCheck {
     return damage == null ? List.of() : List.of(damage);
   }
 
-  private static List<Path> logsIn(Path folder) throws IOException {
+  /// RocksDB's sequence number of the first batch in a log; 0 if the log has no intact beginning.
+  static long firstSequence(Path log) throws IOException {
+    try (InputStream in = Files.newInputStream(log)) {
+      ByteBuffer block = ByteBuffer.wrap(in.readNBytes(BLOCK)).order(ByteOrder.LITTLE_ENDIAN);
+      return block.limit() >= HEADER && length(block, 0) >= Writes.HEADER
+          ? block.getLong(HEADER)
+          : 0;
+    }
+  }
+
+  /// The oldest comes first. A name grows by a digit after a million files.
+  static List<Path> logsIn(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
-          .sorted()
+          .sorted(
+              Comparator.comparingInt((Path file) -> file.toString().length())
+                  .thenComparing(Comparator.naturalOrder()))
           .toList();
     }
   }

@@ -32,8 +32,13 @@ public record RocksEngine() implements TableEngine {
   }
 
   @Override
-  public List<Damage> checkCompleteLog(Path folder) throws IOException {
-    return LogCheck.checkComplete(folder);
+  public void checkCheckpoint(Path folder) throws IOException {
+    FileCheck.ofCheckpoint(folder);
+  }
+
+  @Override
+  public void checkFiles(Path folder) throws IOException {
+    FileCheck.ofUsedTables(folder);
   }
 
   @Override

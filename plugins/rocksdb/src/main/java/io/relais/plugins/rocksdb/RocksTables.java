@@ -63,8 +63,8 @@ public final class RocksTables implements Tables {
   // writes.
   private static final int NEW_FILES_MAX = 16;
 
-  private static final Pattern UNREADABLE_SECTOR =
-      Pattern.compile("While pread .*Input/output error");
+  private static final Pattern READ_ERROR =
+      Pattern.compile("While (pread|reading) .*Input/output error");
 
   private final Path folder;
   private final long writeBufferBytes;
@@ -232,15 +232,18 @@ public final class RocksTables implements Tables {
     return failure(what, folder, e);
   }
 
-  private static StoreFailure failure(String what, Path folder, RocksDBException e) {
+  static StoreFailure failure(String what, Path folder, RocksDBException e) {
     String message = "Cannot %s the store in %s: %s".formatted(what, folder, e.getMessage());
-    return isDamage(e) ? StoreFailure.damage(message, e) : new StoreFailure(message, e);
-  }
-
-  /// RocksDB reports an unreadable sector like any other I/O error, so only the text tells.
-  private static boolean isDamage(RocksDBException e) {
-    return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption
-        || UNREADABLE_SECTOR.matcher(String.valueOf(e.getMessage())).find();
+    // Only the text tells these apart: RocksDB also reports some I/O errors as corruption.
+    if (READ_ERROR.matcher(message).find()) {
+      return StoreFailure.readError(message, e);
+    }
+    boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+    boolean isDamage =
+        message.contains("No such file or directory")
+            ? isCorrupt || what.equals("open")
+            : isCorrupt && !message.contains("IO error");
+    return isDamage ? StoreFailure.damage(message, e) : new StoreFailure(message, e);
   }
 
   @Override

@@ -161,7 +161,8 @@ final class Faults {
   }
 
   private Runnable move(SimulatedNode victim) {
-    if (cluster.hasClone()) { // nobody could tell which of the two is the member
+    // Nobody could tell a clone from the member, and moved nodes find each other through the lists.
+    if (cluster.hasClone() || cluster.hasOutdatedLists) {
       return Faults::nothing;
     }
     victim.kill();

@@ -9,6 +9,7 @@ import io.relais.storage.ClusterFormats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,13 @@ final class SimulatedCluster {
 
   int activeFaults;
 
+  /// Whether a node that has joined lists only itself in its configuration, like a first node whose
+  /// file was never updated.
+  final boolean hasOutdatedLists;
+
+  /// How far NTP has corrected the clocks of all machines.
+  Duration clockCorrection = Duration.ZERO;
+
   /// The node whose disk has entries that the cluster has lost; null: there is none.
   @Nullable String diverged;
 
@@ -53,6 +61,7 @@ final class SimulatedCluster {
     history = new Recorder(scheduler);
     links = new Links(scheduler);
     log = new SimulatedLog(this);
+    hasOutdatedLists = scheduler.onceIn(4);
     Map<String, InetSocketAddress> founders = new TreeMap<>();
     for (int left = scheduler.onceIn(5) ? 5 : 3; left > 0; left--) {
       founders.put(newName(), newAddress());

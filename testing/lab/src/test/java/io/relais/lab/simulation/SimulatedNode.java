@@ -60,8 +60,12 @@ final class SimulatedNode implements SteppedStore.Surroundings {
     this.disk = disk;
     scheduler = cluster.scheduler;
     clock = new NodeClock(scheduler);
+    clock.jump(cluster.clockCorrection);
     connections = new NodeConnections(task -> after(0, task));
     Map<String, InetSocketAddress> configured = cluster.roster().addresses();
+    if (cluster.hasOutdatedLists && disk.roster() != null) {
+      configured.clear();
+    }
     configured.put(name, address);
     applier =
         new SteppedStore(

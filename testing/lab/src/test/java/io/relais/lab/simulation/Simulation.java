@@ -6,6 +6,7 @@ import io.relais.cluster.SimulatedDisk;
 import io.relais.lab.Event.Kind;
 import io.relais.lab.simulation.Faults.Fault;
 import io.relais.storage.Command;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -43,6 +44,8 @@ final class Simulation {
     requireAllReady();
     if (cluster.log.type == SimulatedLog.Type.RAFT && cluster.scheduler.onceIn(12)) {
       restoreSnapshotsOfDifferentTimes();
+    } else if (cluster.scheduler.onceIn(12)) {
+      replaceDiskAfterClocksWereCorrected();
     } else {
       runWorkloadWithFaults();
     }
@@ -153,6 +156,48 @@ final class Simulation {
     newest.disk.erase();
     cluster.restart(cluster.node(newest.name), newest.address);
     requireAllReady();
+  }
+
+  /// The log time must follow the time that really passes, also while all nodes are down.
+  private void replaceDiskAfterClocksWereCorrected() {
+    SimulatedNode victim = cluster.anyNode();
+    SimulatedDisk replacement =
+        cluster.scheduler.onceIn(2) ? new SimulatedDisk() : victim.disk.snapshot();
+    long originMillis = victim.applier.store().logTimeMillis() - cluster.scheduler.millis();
+    cluster.clockCorrection = Duration.ofDays(cluster.scheduler.anyOf(List.of(2, 2, -2)));
+    cluster.members().forEach(node -> node.clock.jump(cluster.clockCorrection));
+    if (cluster.scheduler.onceIn(2)) {
+      appendEntries();
+    }
+    cluster.scheduler.runFor(RESTORE_MILLIS);
+
+    victim.kill();
+    victim.disk.restore(replacement);
+    cluster.restart(victim, victim.address);
+    requireAllReady();
+    expectLogTime("a new disk does not change the log time", originMillis);
+
+    appendEntries();
+    cluster.members().forEach(SimulatedNode::kill);
+    cluster.scheduler.runFor(RESTORE_MILLIS);
+    cluster.members().forEach(node -> cluster.restart(node, node.address));
+    requireAllReady();
+    expectLogTime("the downtime of the whole cluster counts", originMillis);
+  }
+
+  private void appendEntries() {
+    cluster.members().forEach(node -> node.lane().catchUp());
+    cluster.scheduler.runFor(RESTORE_MILLIS);
+  }
+
+  private void expectLogTime(String what, long originMillis) {
+    long expected = originMillis + cluster.scheduler.millis();
+    for (SimulatedNode node : cluster.members()) {
+      long error = node.applier.store().logTimeMillis() - expected;
+      expect(
+          "%s (%s is off by %d ms)".formatted(what, node.name, error),
+          () -> Math.abs(error) < 2_000);
+    }
   }
 
   private void compareReplicas() {

@@ -41,7 +41,7 @@ class RecoverTest {
     DataDirectory.delete(cluster.home().resolve("n3"));
     Stream.of(ALL).forEach(name -> cluster.launch(name, ALL));
     cluster.awaitOutput("n2", "relais cluster recover");
-    cluster.awaitOutput("n1", "run `relais cluster recover` on one of [n2]");
+    cluster.awaitOutput("n1", "run `relais cluster recover` on n2");
     cluster.kill("n2");
     Path data = cluster.home().resolve("n2");
     assertThat(StoreFiles.check(data).contents().queuedMessages()).isEqualTo(200);

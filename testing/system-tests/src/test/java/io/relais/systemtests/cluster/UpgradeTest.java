@@ -155,6 +155,7 @@ class UpgradeTest {
           membership,
           Files.readString(membership)
               .replace("\n0 5\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+      Files.delete(cluster.home().resolve(name + "/membership")); // older versions have no copy
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
     }
     cluster.create(ALL);

@@ -1,0 +1,183 @@
+package io.relais.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.peer.Roster;
+import io.relais.plugins.raft.Raft;
+import io.relais.plugins.raft.TestPorts;
+import io.relais.plugins.rocksdb.RocksEngine;
+import io.relais.storage.Command;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.Outcome;
+import io.relais.storage.StoreLimits;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.awaitility.core.ConditionFactory;
+
+/// The stores of three members in this JVM, with real files, Ratis and connections, but no broker.
+///
+/// Owner: the test's thread.
+final class StoreCluster implements AutoCloseable {
+  static final Engines ENGINES = new Engines(new RocksEngine(), 1 << 20, new Raft());
+  static final String[] ALL = {"n1", "n2", "n3"};
+  static final String COLLECTION = "test";
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  private record Run(Thread thread, FutureTask<Store> store) {}
+
+  private final class WatchedRaft implements Consensus {
+    @Override
+    public Log open(Settings settings, ReplicatedLog.Replica replica, Consumer<Throwable> failed) {
+      Log log = ENGINES.consensus().open(settings, replica, failed);
+      logs.put(settings.node(), log);
+      return log;
+    }
+
+    @Override
+    public StoredLog stored(Path folder, UUID cluster) {
+      return ENGINES.consensus().stored(folder, cluster);
+    }
+
+    @Override
+    public void empty(Path folder) throws IOException {
+      ENGINES.consensus().empty(folder);
+    }
+  }
+
+  /// Why running nodes have asked to stop.
+  final Map<String, Throwable> failures = new ConcurrentHashMap<>();
+
+  /// The log that each node has opened last.
+  final Map<String, Consensus.Log> logs = new ConcurrentHashMap<>();
+
+  private final Path home;
+  private final Map<String, InetSocketAddress> addresses = new TreeMap<>();
+  private final Map<String, Run> runs = new ConcurrentHashMap<>();
+
+  /// Existing members get new ports, so that copies of a cluster can run side by side.
+  StoreCluster(Path home) throws IOException {
+    this.home = home;
+    for (String name : ALL) {
+      addresses.put(
+          name, InetSocketAddress.createUnresolved("127.0.0.1", TestPorts.free().getPort()));
+    }
+    for (String name : ALL) {
+      var files = new MembershipFiles(data(name));
+      Membership own = files.read();
+      if (own != null) {
+        files.write(
+            own.with(new Roster(0, own.roster().format(), Roster.ofFounders(addresses).seats())));
+      }
+    }
+  }
+
+  Path data(String name) {
+    return home.resolve(name);
+  }
+
+  void start(String... names) {
+    for (String name : names) {
+      launch(name, ALL);
+    }
+    List.of(names).forEach(this::store);
+  }
+
+  /// @param listed the members in its configuration
+  void launch(String name, String... listed) {
+    Map<String, InetSocketAddress> configured = new TreeMap<>(addresses);
+    configured.keySet().retainAll(List.of(listed));
+    InetSocketAddress own = requireNonNull(addresses.get(name));
+    var settings =
+        new ClusterSettings(
+            name,
+            own,
+            own,
+            Roster.ofFounders(configured),
+            null,
+            null,
+            data(name),
+            Duration.ofMillis(500),
+            0,
+            null);
+    var store = new FutureTask<>(() -> open(settings));
+    runs.put(name, new Run(Thread.ofPlatform().name(name).start(store), store));
+  }
+
+  private Store open(ClusterSettings settings) throws IOException, InterruptedException {
+    DataDirectory.open(settings.data(), ENGINES.tables()).close();
+    var engines = new Engines(ENGINES.tables(), ENGINES.cacheBytes(), new WatchedRaft());
+    Store store = ClusterNode.open(settings, engines, e -> failures.put(settings.node(), e));
+    store.start(StoreLimits.defaults(), new LateEffects());
+    requireNonNull(store.control()).serve(new ClusterControl.Service(() -> "", () -> {}));
+    return store;
+  }
+
+  Future<Store> startOf(String name) {
+    return requireNonNull(runs.get(name)).store;
+  }
+
+  /// Waits until the node is ready.
+  Store store(String name) {
+    assertThat(startOf(name)).as("the start of " + name).succeedsWithin(TIMEOUT);
+    return startOf(name).resultNow();
+  }
+
+  static ConditionFactory polling() {
+    return await().pollInterval(Duration.ofMillis(20)).atMost(TIMEOUT);
+  }
+
+  /// Adds documents one by one, and waits for their acknowledgements.
+  static void write(Store store, int documents) {
+    Lane lane = store.lane(Runnable::run);
+    for (int i = 0; i < documents; i++) {
+      var outcome = new CompletableFuture<Outcome>();
+      lane.submit(
+          new Command.PutDocument(COLLECTION, "" + count(store), true, "x".repeat(2_000)),
+          outcome::complete);
+      lane.flush();
+      assertThat(outcome.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join())
+          .isEqualTo(new Outcome.Found(false));
+    }
+  }
+
+  static int count(Store store) {
+    return store.documents().all(COLLECTION).size();
+  }
+
+  void stop(String... names) {
+    List.of(names).stream()
+        .map(name -> requireNonNull(runs.remove(name)))
+        .map(run -> CompletableFuture.runAsync(() -> stop(run), Thread.ofPlatform()::start))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private static void stop(Run run) {
+    run.thread.interrupt();
+    polling().until(run.store::isDone);
+    if (run.store.state() == Future.State.SUCCESS) {
+      run.store.resultNow().close();
+    }
+  }
+
+  @Override
+  public void close() {
+    stop(runs.keySet().toArray(String[]::new));
+  }
+}
