@@ -58,7 +58,7 @@ struct control {
   _Atomic int64_t sync_millis;   // each fsync and fdatasync takes so much longer
   _Atomic int64_t lies;          // 1: syncs succeed and make nothing durable
   _Atomic int64_t free_bytes;    // so much of the disk is free, as far as one asks; 0: what is true
-  _Atomic int64_t reserved[1];
+  _Atomic int64_t read_error;    // errno that read and pread give
   _Atomic int64_t syncs;         // fsync and fdatasync of watched files and directories
   _Atomic int64_t writes;        // writes to watched files
   _Atomic int64_t faults;        // calls that failed on command
@@ -96,6 +96,8 @@ REAL(int, openat, int, const char *, int, ...)
 REAL(FILE *, fopen, const char *, const char *)
 REAL(int, mkdir, const char *, mode_t)
 REAL(int, mkdirat, int, const char *, mode_t)
+REAL(ssize_t, read, int, void *, size_t)
+REAL(ssize_t, pread, int, void *, size_t, off_t)
 REAL(ssize_t, write, int, const void *, size_t)
 REAL(ssize_t, pwrite, int, const void *, size_t, off_t)
 REAL(ssize_t, writev, int, const struct iovec *, int)
@@ -123,6 +125,8 @@ static void resolve(void) {
   FIND(fopen);
   FIND(mkdir);
   FIND(mkdirat);
+  FIND(read);
+  FIND(pread);
   FIND(write);
   FIND(pwrite);
   FIND(writev);
@@ -356,7 +360,7 @@ static void keep_content(struct inode *inode, int fd) {
   }
   while (from < to) {
     size_t wanted = to - from < COPY_BYTES ? (size_t)(to - from) : COPY_BYTES;
-    ssize_t read = pread(in, buffer, wanted, from);
+    ssize_t read = real_pread(in, buffer, wanted, from);
     if (read < 0) {
       die("cannot read", own);
     }
@@ -595,6 +599,30 @@ EXPORT ssize_t writev(int fd, const struct iovec *parts, int count) {
   }
   return write_fails() ? -1 : written_here(fd, inode, real_writev(fd, parts, count));
 }
+
+// By its path, because a file that is open only for reading may not be in the list of inodes.
+static int read_fails(int fd) {
+  char path[PATH_MAX];
+  int64_t error = atomic_load(&control->read_error);
+  if (error == 0 || !path_of(fd, path) || !is_below_watch(path)) {
+    return 0;
+  }
+  atomic_fetch_add(&control->faults, 1);
+  errno = (int)error;
+  return 1;
+}
+
+EXPORT ssize_t read(int fd, void *bytes, size_t count) {
+  ready();
+  return read_fails(fd) ? -1 : real_read(fd, bytes, count);
+}
+
+EXPORT ssize_t pread(int fd, void *bytes, size_t count, off_t offset) {
+  ready();
+  return read_fails(fd) ? -1 : real_pread(fd, bytes, count, offset);
+}
+
+EXPORT ssize_t pread64(int fd, void *bytes, size_t count, off64_t offset) { return pread(fd, bytes, count, offset); }
 
 EXPORT ssize_t pwrite(int fd, const void *bytes, size_t count, off_t offset) {
   ready();

@@ -88,6 +88,11 @@ final class Lab {
         return false;
       }
       cluster.awaitReady(cluster.nodes());
+      for (Node node : cluster.nodes()) {
+        if (node.hasReportedDamage() && !plan.faults().contains(Fault.BIT_FLIP)) {
+          throw new Stuck(node + " has taken its intact data for damaged");
+        }
+      }
       history.record(NAME, Kind.DUE, round, "");
       awaitBacklog();
       if (hasFailed()) {

@@ -44,6 +44,7 @@ final class Node {
   private final Path faketime = findFaketime();
   private List<String> program;
   private FaultyDisk disk;
+  private long checkedOutputBytes;
   private Network.@Nullable Machine machine; // null: it has no power
   private @Nullable Process process; // null: the lab has ended it
 
@@ -183,6 +184,14 @@ final class Node {
   /// The end of its output.
   String tail() throws IOException {
     return outputFrom(Math.max(0, outputBytes() - TAIL_BYTES));
+  }
+
+  /// Whether a start has found damage since the last call.
+  synchronized boolean hasReportedDamage() throws IOException {
+    String output = outputFrom(checkedOutputBytes);
+    checkedOutputBytes += output.getBytes(UTF_8).length;
+    return output.contains("The data of this node is damaged")
+        || output.contains("continues from its last checkpoint");
   }
 
   long outputBytes() throws IOException {

@@ -52,6 +52,7 @@ public final class FaultyDisk {
   private static final int SYNC_MILLIS = 32;
   private static final int LIES = 40;
   private static final int FREE_BYTES = 48;
+  private static final int READ_ERROR = 56;
   private static final int SYNCS = 64;
   private static final int WRITES = 72;
   private static final int FAULTS = 80;
@@ -203,6 +204,11 @@ public final class FaultyDisk {
     set(WRITE_ERROR, fault.errno);
   }
 
+  /// Lets all reads fail.
+  public void failReads(Fault fault) {
+    set(READ_ERROR, fault.errno);
+  }
+
   /// Kills the process before a write, after a number of successful ones.
   public void killAtWrite(int passes) {
     set(WRITE_PASSES, passes);
@@ -233,7 +239,7 @@ public final class FaultyDisk {
 
   /// Removes all faults.
   public void heal() {
-    for (int at = SYNC_ERROR; at <= FREE_BYTES; at += Long.BYTES) {
+    for (int at = SYNC_ERROR; at <= READ_ERROR; at += Long.BYTES) {
       set(at, 0);
     }
   }

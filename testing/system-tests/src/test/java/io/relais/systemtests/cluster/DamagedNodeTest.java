@@ -4,22 +4,27 @@ import static io.relais.systemtests.cluster.ProcessCluster.TIMEOUT;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.protocol.ProtocolVersion;
 import io.relais.storage.DataDirectory;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Connecting;
+import io.relais.testkit.FaultyDisk;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes with a flipped bit in their files.
+/// Nodes with a flipped bit in their files, or a disk that fails reads.
 @Tag("cluster")
 class DamagedNodeTest {
   private static final String[] ALL = {"n1", "n2", "n3"};
@@ -49,13 +54,57 @@ class DamagedNodeTest {
     cluster.launch("n3", ALL);
     cluster.awaitReady("n3");
 
-    MqttSocket subscriber = cluster.connect("n1", "subscriber", Connecting::persistent);
-    for (int i = 0; i < MESSAGES; i++) {
-      assertThat(text(subscriber.receive())).isEqualTo(payload(i));
-    }
+    expectAllMessages();
     for (String name : ALL) {
       cluster.stop(name);
       cluster.run("store", "check", "--set", "data=" + cluster.home().resolve(name));
+    }
+  }
+
+  @Test
+  void read_errors_on_all_nodes_condemn_no_data(@TempDir Path disks) throws IOException {
+    queueMessagesAlone();
+    Map<String, FaultyDisk> byNode = new TreeMap<>();
+    for (String name : ALL) {
+      var disk = new FaultyDisk(Files.createDirectory(disks.resolve(name)));
+      byNode.put(name, disk);
+      if (name.equals("n1")) {
+        Files.move(cluster.home().resolve(name), disk.watched().resolve("data"));
+        disk.adopt();
+      }
+    }
+    byNode.forEach(this::launchOn);
+    cluster.awaitReady(ALL);
+    MqttSocket first = cluster.open("n1", ProtocolVersion.MQTT_5);
+
+    byNode.values().forEach(disk -> disk.failReads(FaultyDisk.Fault.EIO));
+    first.sendConnect("subscriber", Connecting::persistent);
+    assertThat(cluster.node("n1").process().awaitEnd(TIMEOUT)).isEqualTo(1);
+    assertThat(cluster.node("n1").output()).contains("The disk has failed a read");
+    for (String name : ALL) {
+      cluster.awaitOutput(name, "Input/output error");
+      cluster.kill(name);
+    }
+    byNode.values().forEach(FaultyDisk::heal);
+    byNode.forEach(this::launchOn);
+
+    cluster.awaitReady(ALL);
+    assertThat(ALL)
+        .allSatisfy(name -> assertThat(cluster.node(name).output()).doesNotContain("damaged"));
+    expectAllMessages();
+  }
+
+  private void launchOn(String name, FaultyDisk disk) {
+    cluster.launch(
+        name,
+        disk.environment(),
+        List.of(cluster.members(ALL), "data=" + disk.watched().resolve("data")));
+  }
+
+  private void expectAllMessages() {
+    MqttSocket reader = cluster.connect("n1", "subscriber", Connecting::persistent);
+    for (int i = 0; i < MESSAGES; i++) {
+      assertThat(text(reader.receive())).isEqualTo(payload(i));
     }
   }
 

@@ -113,6 +113,9 @@ final class ProcessNodes implements Nodes {
     } catch (AssertionError e) {
       throw new AssertionError("The nodes do not start: " + output(), e);
     }
+    if (output().contains("is damaged") || output().contains("from its last checkpoint")) {
+      throw new AssertionError("A crash was taken for damage: " + output());
+    }
   }
 
   @Override

@@ -100,6 +100,7 @@ class MachinesTest {
   }
 
   @Test
+  @Tag("release")
   void a_crowded_cluster_with_512_mib_survives_the_largest_payloads() throws IOException {
     var workload =
         new Workload(

@@ -130,6 +130,8 @@ class StoredDataTest {
     for (String node : sample.names()) {
       if (isDirectory) {
         cluster.kill(node);
+        assertThat(cluster.node(node).output())
+            .doesNotContain("damaged", "from its last checkpoint");
       } else {
         cluster.stop(node);
       }

@@ -1,0 +1,329 @@
+package io.relais.cluster;
+
+import static io.relais.cluster.SampleDirectories.DOCUMENTS;
+import static io.relais.cluster.SampleDirectories.copy;
+import static io.relais.cluster.SampleDirectories.find;
+import static io.relais.cluster.StoreCluster.ENGINES;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.runtime.Clock;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.Documents;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Applies every [FileFault] to every kind of file and folder. A row has one outcome for each
+/// fault, and a pattern for the paths, of which the last match gets the fault.
+///
+/// - `i` intact, `r` rebuild: the node then opens with all acknowledged data.
+/// - `s` intact, but a read or a scrub then finds the damage.
+/// - `w` witness, `d` damaged log, `u` unusable.
+/// - `e` a read error. When an unreadable file is back, the node always opens with all data.
+/// - `X` an exception that docs/guarantees.md lists: the node opens without its newest data.
+/// - `-` the fault does not apply.
+@Tag("modules")
+class DataInspectionTest {
+  // The columns: missing, empty, cut at a record, cut in a record, flipped bit, older, unreadable.
+  private static final String MEMBER =
+      """
+      iiiiiiu lock
+      uuuuuiu format
+      iiiiiie membership
+      rr---iu state
+      rrrrrre state/CURRENT
+      rrrrrre state/MANIFEST-.*
+      rrrrsre state/.*[.]sst
+      riiiiie state/.*[.]log
+      iiiiiie state/OPTIONS-.*
+      iiiiiii state/IDENTITY
+      ii---ii state/LOCK
+      iiiiiii state/LOG.*
+      ii---ie checkpoints
+      ii---ii checkpoints/[^/]*
+      ii---ie checkpoints.sent
+      dd---de log
+      iiiiiie log/cluster
+      iiiiiie log/tables
+      iiiiiii log/terms
+      dd---de log/[^/]{36}
+      iiiiiie log/.*/synced
+      ii---ii log/.*/sm
+      iiiiiii log/.*/in_use.lock
+      dd---de log/.*/current
+      dddddde log/.*/raft-meta
+      idddiie log/.*/raft-meta.conf
+      dddddde log/.*/log_[0-9-]*
+      dddddde log/.*/log_inprogress_.*
+      """;
+
+  /// A power cut has lost the mark that says where the tables end, so the checkpoint is needed.
+  private static final String MEMBER_AFTER_POWER_CUT =
+      """
+      ii---iu state
+      dd---ie checkpoints
+      iw---we checkpoints/[^/]*
+      wwwwwwe checkpoints/.*/CURRENT
+      wwwwwwe checkpoints/.*/MANIFEST-.*
+      wwwwswe checkpoints/.*[.]sst
+      ii---ie checkpoints/.*[.]log
+      iiiiiie checkpoints/.*/OPTIONS-.*
+      dddddde log/.*/log_inprogress_.*
+      """;
+
+  private static final String SINGLE_NODE =
+      """
+      iiiiiiu lock
+      uuuuuiu format
+      uu---Xu state
+      uuuuuue state/CURRENT
+      uuuuuue state/MANIFEST-.*
+      uuuusue state/.*[.]sst
+      uXXXuXe state/.*[.]log
+      iiiiiie state/OPTIONS-.*
+      iiiiiii state/IDENTITY
+      ii---ii state/LOCK
+      iiiiiii state/LOG.*
+      """;
+
+  /// The first folder is missing, empty or older. For each, the same three faults of the second.
+  private static final String PAIRS =
+      """
+      ddrddrddi state checkpoints
+      ddddddddd state log
+      ddddddddd state log/[^/]{36}
+      ddddddddd checkpoints log
+      ddddddddd checkpoints log/[^/]{36}
+      """;
+
+  private static final List<FileFault> FOLDER_FAULTS =
+      List.of(FileFault.MISSING, FileFault.EMPTY, FileFault.OLDER_COPY);
+
+  private static SampleDirectories samples;
+  private final Path data;
+
+  DataInspectionTest(@TempDir Path home) {
+    data = home.resolve("data");
+  }
+
+  @BeforeAll
+  static void createSamples(@TempDir Path home) throws IOException {
+    samples = SampleDirectories.create(home);
+  }
+
+  @Test
+  void every_kind_of_file_has_its_cases() throws IOException {
+    assertThat(without(MEMBER + MEMBER_AFTER_POWER_CUT, "n2")).isEmpty();
+    assertThat(without(SINGLE_NODE, "single")).isEmpty();
+  }
+
+  private static List<Path> without(String rows, String node) throws IOException {
+    String known = rows.lines().map(row -> row.split(" ", 2)[1]).collect(Collectors.joining("|"));
+    return find(samples.current().resolve(node), "(?!(" + known + ")$).+");
+  }
+
+  @Test
+  void faults_of_a_member() throws IOException {
+    check(MEMBER, samples.current().resolve("n2"));
+  }
+
+  @Test
+  void faults_of_a_member_after_a_power_cut(@TempDir Path home) throws IOException {
+    Path original = copy(samples.current().resolve("n2"), home.resolve("n2"));
+    AppliedMark.delete(original.resolve("log"));
+
+    check(MEMBER_AFTER_POWER_CUT, original);
+  }
+
+  @Test
+  void faults_of_a_single_node() throws IOException {
+    check(SINGLE_NODE, samples.current().resolve("single"));
+  }
+
+  @Test
+  void faults_of_two_folders() throws IOException {
+    var found = new StringBuilder();
+    for (String row : PAIRS.lines().toList()) {
+      String[] words = row.split(" ", 3);
+      for (FileFault first : FOLDER_FAULTS) {
+        for (FileFault second : FOLDER_FAULTS) {
+          copy(samples.current().resolve("n2"), data);
+          apply(first, words[1], "n2");
+          apply(second, words[2], "n2");
+          found.append(outcome());
+        }
+      }
+      found.append(row.substring(words[0].length())).append('\n');
+    }
+    assertThat(found.toString()).isEqualTo(PAIRS);
+  }
+
+  @Test
+  void an_old_snapshot_of_the_whole_directory_is_an_exception() throws IOException {
+    copy(samples.older().resolve("n2"), data);
+
+    assertThat(outcome()).isEqualTo('X');
+  }
+
+  @Test
+  void a_cut_above_the_marks_is_an_exception() throws IOException {
+    copy(samples.current().resolve("n2"), data);
+    for (String unsynced : List.of("log/tables", "log/.*/synced", "state/.*[.]log")) {
+      apply(FileFault.EMPTY, unsynced, "n2");
+    }
+
+    apply(FileFault.CUT_AT_RECORD, "log/.*/log_inprogress_.*", "n2");
+
+    assertThat(outcome()).isEqualTo('X');
+  }
+
+  @Test
+  void a_log_must_reach_the_checkpoint_unless_it_is_empty() throws IOException {
+    copy(samples.current().resolve("n2"), data);
+    assertThat(outcome()).isEqualTo('i'); // this makes a checkpoint at the last entry
+
+    apply(FileFault.CUT_AT_RECORD, "log/.*/log_inprogress_.*", "n2");
+    assertThat(outcome()).isEqualTo('d');
+
+    for (Path segment : find(data, "log/.*/log_.*")) {
+      Files.delete(segment);
+    }
+    assertThat(outcome()).isEqualTo('i');
+  }
+
+  @Test
+  void after_a_read_error_the_table_files_decide() throws IOException {
+    copy(samples.current().resolve("n2"), data);
+    new MembershipFiles(data).requestVerification();
+    assertThat(outcome()).isEqualTo('i');
+    assertThat(data.resolve("log/verify")).doesNotExist();
+
+    new MembershipFiles(data).requestVerification();
+    apply(FileFault.FLIPPED_BIT, "state/.*[.]sst", "n2");
+    apply(FileFault.FLIPPED_BIT, "checkpoints/.*[.]sst", "n2");
+
+    assertThat(outcome()).isEqualTo('w');
+  }
+
+  @Test
+  void a_diverged_node_stays_a_witness_and_needs_its_votes_for_that() throws IOException {
+    var files = new MembershipFiles(copy(samples.current().resolve("n2"), data));
+    files.write(requireNonNull(files.read()).in(Membership.Phase.DIFFERING));
+    files.requestVerification();
+    assertThat(outcome()).isEqualTo('w');
+
+    apply(FileFault.MISSING, "log/.*/raft-meta", "n2");
+
+    assertThat(outcome()).isEqualTo('d');
+  }
+
+  @Test
+  void a_member_of_version_1_2_remembers_its_cluster_during_a_repair() throws IOException {
+    var files = new MembershipFiles(copy(samples.current().resolve("n2"), data));
+    Membership before = requireNonNull(files.read());
+    files.deleteCopy();
+
+    new NodeFiles(data, ENGINES).setDataAside();
+
+    assertThat(DataInspection.inspect(data, ENGINES).membership())
+        .isEqualTo(before.in(Membership.Phase.JOINING));
+  }
+
+  private void check(String rows, Path original) throws IOException {
+    var found = new StringBuilder();
+    for (String row : rows.lines().toList()) {
+      String pattern = row.split(" ", 2)[1];
+      for (FileFault fault : FileFault.values()) {
+        found.append(outcome(fault, pattern, original));
+      }
+      found.append(' ').append(pattern).append('\n');
+    }
+    assertThat(found.toString()).isEqualTo(rows);
+  }
+
+  private char outcome(FileFault fault, String pattern, Path original) throws IOException {
+    Path path = target(copy(original, data), pattern);
+    if (!fault.appliesTo(path)) {
+      return '-';
+    }
+    apply(fault, pattern, original.getFileName().toString());
+    if (fault != FileFault.UNREADABLE) {
+      return outcome();
+    }
+    Verdict first = inspect();
+    Files.delete(path);
+    copy(original.resolve(data.relativize(path)), path);
+    assertThat(outcome()).as("after %s was unreadable", pattern).isEqualTo('i');
+    return letter(first);
+  }
+
+  private void apply(FileFault fault, String pattern, String node) throws IOException {
+    fault.apply(target(data, pattern), target(samples.older().resolve(node), pattern));
+  }
+
+  /// Of the log's closed files, the newest has the longest name.
+  private static Path target(Path root, String pattern) throws IOException {
+    return find(root, pattern).stream()
+        .sorted(Comparator.comparingInt(path -> path.toString().length()))
+        .toList()
+        .getLast();
+  }
+
+  private Verdict inspect() {
+    try (var _ = DataDirectory.open(data, ENGINES.tables())) {
+      return DataInspection.inspect(data, ENGINES);
+    } catch (IOException e) {
+      return new Verdict(Verdict.Kind.UNUSABLE, null, -1, e.toString(), false);
+    }
+  }
+
+  private static char letter(Verdict verdict) {
+    return verdict.isReadError() ? 'e' : Character.toLowerCase(verdict.kind().name().charAt(0));
+  }
+
+  private char outcome() throws IOException {
+    Verdict verdict = inspect();
+    if (verdict.needsCopy() || verdict.kind() == Verdict.Kind.UNUSABLE) {
+      return letter(verdict);
+    }
+    try {
+      return countDocuments(verdict) == DOCUMENTS ? letter(verdict) : 'X';
+    } catch (StoreFailure e) {
+      assertThat(e.isDamage()).as(e.getMessage()).isTrue();
+      return 's';
+    }
+  }
+
+  private int countDocuments(Verdict verdict) throws IOException {
+    Membership own = verdict.membership();
+    if (own == null) {
+      try (Tables tables = ENGINES.openTables(data.resolve("state"))) {
+        return countDocuments(tables);
+      }
+    }
+    assertThat(own).isEqualTo(new MembershipFiles(samples.current().resolve("n2")).read());
+    var files = new NodeFiles(data, ENGINES);
+    files.follow(verdict);
+    try (EntryApplier entries = files.open(own, Clock.SYSTEM);
+        Tables tables = entries.own.tables) {
+      var log = ENGINES.consensus().stored(files.logFolder, own.cluster());
+      log.read(entries.last().index(), Long.MAX_VALUE, entries::replay);
+      return countDocuments(tables);
+    }
+  }
+
+  private static int countDocuments(Tables tables) {
+    tables.verify();
+    return Documents.kept(tables, StoreCluster.COLLECTION).size();
+  }
+}

@@ -1,0 +1,72 @@
+package io.relais.cluster;
+
+import static io.relais.cluster.StoreCluster.ALL;
+import static io.relais.cluster.StoreCluster.ENGINES;
+
+import io.relais.storage.DataDirectory;
+import io.relais.storage.StoreLimits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Real data directories, each with an older copy: `single`, and the members n1 to n3. The nodes n1
+/// and n2 have acknowledged [#DOCUMENTS], of which n3 has missed the last ten.
+///
+/// Owner: none. Tests change only copies.
+record SampleDirectories(Path current, Path older) {
+  static final int DOCUMENTS = 50;
+
+  static SampleDirectories create(Path home) throws IOException {
+    var samples = new SampleDirectories(home.resolve("current"), home.resolve("older"));
+    try (var cluster = new StoreCluster(samples.current)) {
+      for (int run = 1; run <= 4; run++) { // each start makes a table file and a checkpoint
+        cluster.start(ALL);
+        StoreCluster.write(cluster.store("n2"), 10);
+        if (run == 4) {
+          cluster.stop("n3");
+          StoreCluster.write(cluster.store("n2"), 10);
+          cluster.stop("n1", "n2");
+        } else {
+          cluster.stop(ALL);
+        }
+        samples.runSingleNode(run == 4 ? 20 : 10);
+        if (run == 2) {
+          copy(samples.current, samples.older);
+        }
+      }
+    }
+    for (String name : ALL) { // as a compaction does
+      Files.delete(find(samples.current.resolve(name), "log/.*/log_0-.*").getFirst());
+    }
+    return samples;
+  }
+
+  private void runSingleNode(int documents) throws IOException {
+    try (var directory = DataDirectory.open(current.resolve("single"), ENGINES.tables());
+        Store store = Store.ofSingleNode("n", directory.openTables(1 << 20), 0, _ -> {})) {
+      DataDirectory.raiseFormat(directory.path());
+      store.start(StoreLimits.defaults(), new LateEffects());
+      StoreCluster.write(store, documents);
+    }
+  }
+
+  /// The files and folders whose relative paths match, sorted.
+  static List<Path> find(Path root, String pattern) throws IOException {
+    try (var files = Files.walk(root)) {
+      return files
+          .filter(file -> root.relativize(file).toString().matches(pattern))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /// Replaces a file or a folder.
+  static Path copy(Path from, Path to) throws IOException {
+    DataDirectory.delete(to);
+    for (Path file : find(from, ".*")) {
+      Files.copy(file, to.resolve(from.relativize(file)));
+    }
+    return to;
+  }
+}
