@@ -387,6 +387,8 @@ final class Dispatcher {
       return;
     }
     starved = true; // set first, so that a member that gains room during the scan wakes us again
+    // A member can gain room at any time, but must not get an entry after it was skipped for one.
+    Set<Subscription> skipped = new HashSet<>();
     Iterator<QueueEntry> waiting = held.values().iterator();
     while (waiting.hasNext()) {
       QueueEntry entry = waiting.next();
@@ -399,7 +401,11 @@ final class Dispatcher {
         int scarceBytes = scarceBytes(message.payload().length);
         Subscription[] willing = named ? accepting(all, message) : all;
         Subscription member =
-            group.choose(willing, message.publisher(), message.topic(), canTake(scarceBytes));
+            group.choose(
+                willing,
+                message.publisher(),
+                message.topic(),
+                remembering(skipped, canTake(scarceBytes)));
         if (member != null) {
           give(member, entry);
         } else if (named && willing.length == 0) {
@@ -425,6 +431,17 @@ final class Dispatcher {
     chargeHeld(); // first, so that no page is read only to be evicted
     read();
     scheduleRecheck();
+  }
+
+  private static Predicate<Subscription> remembering(
+      Set<Subscription> skipped, Predicate<Subscription> canTake) {
+    return member -> {
+      if (!skipped.contains(member) && canTake.test(member)) {
+        return true;
+      }
+      skipped.add(member);
+      return false;
+    };
   }
 
   private void checkEvicted(SharedGroup group) {

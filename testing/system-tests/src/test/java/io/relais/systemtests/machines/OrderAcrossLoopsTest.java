@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.protocol.Packet;
 import io.relais.protocol.PacketType;
 import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
 import io.relais.storage.Message;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.MqttSocket;
@@ -37,7 +38,9 @@ class OrderAcrossLoopsTest {
   private static final int TRIES = 1_000;
   private static final String END = "state/end";
 
-  @RegisterExtension final EmbeddedRelais relais = EmbeddedRelais.start("threads.loops=" + LOOPS);
+  @RegisterExtension
+  final EmbeddedRelais relais =
+      EmbeddedRelais.start("threads.loops=" + LOOPS, "mqtt.shared-subscription-policy=hash-topic");
 
   private MqttSocket client() {
     return relais.clients().connected(MQTT_5).timeout(Duration.ofSeconds(30));
@@ -82,6 +85,28 @@ class OrderAcrossLoopsTest {
     publisher.publishRetained("stored", "", 2);
 
     assertLastValuesAreStored(subscribers, TRIES);
+  }
+
+  /// A member gains room on its own loop, while the dispatcher is looking for other members'
+  /// entries.
+  @Test
+  void a_member_that_takes_one_message_at_a_time_gets_each_topic_in_order() {
+    for (int loop = 0; loop < LOOPS; loop++) {
+      String topic = "jobs/" + loop;
+      MqttSocket member = relais.clients().open(MQTT_5).timeout(Duration.ofSeconds(30));
+      member.connect("member" + loop, how -> how.property(Property.RECEIVE_MAXIMUM, 1));
+      member.subscribe("$queue/q/" + topic, 1);
+      MqttSocket publisher = client();
+
+      var publishing =
+          CompletableFuture.runAsync(
+              () -> publisher.publishNumbers(topic, 0, 3 * TRIES), Thread.ofPlatform()::start);
+
+      for (int i = 0; i < 3 * TRIES; i++) {
+        assertThat(text(member.receive())).isEqualTo("" + i);
+      }
+      publishing.join();
+    }
   }
 
   private void assertLastValuesAreStored(List<MqttSocket> subscribers, int topics) {
