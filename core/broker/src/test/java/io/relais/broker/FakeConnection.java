@@ -99,6 +99,11 @@ public final class FakeConnection implements ConnectionControl {
   }
 
   @Override
+  public boolean admitHugePacket(int packetBytes, int heldBytes, int storedCopies) {
+    return true;
+  }
+
+  @Override
   public boolean isOfBridge() {
     return false;
   }

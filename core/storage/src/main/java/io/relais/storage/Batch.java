@@ -33,6 +33,11 @@ final class Batch {
     writes.put(key, value);
   }
 
+  /// Writes another value for [#key].
+  void put(ByteWriter other) {
+    writes.put(key, other);
+  }
+
   /// Deletes [#key].
   void delete() {
     writes.delete(key);

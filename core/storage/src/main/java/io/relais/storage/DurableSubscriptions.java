@@ -174,11 +174,16 @@ public final class DurableSubscriptions {
 
   /// Whether a stream matches a topic. Any thread.
   public boolean hasStream(String topic) {
+    return countStreams(topic) > 0;
+  }
+
+  /// The number of streams that match a topic. Any thread.
+  public int countStreams(String topic) {
     if (streamCount.get() == 0) {
-      return false;
+      return 0;
     }
-    boolean[] found = {false};
-    tree.match(topic, leaf -> found[0] |= !leaf.streams.isEmpty());
+    int[] found = {0};
+    tree.match(topic, leaf -> found[0] += leaf.streams.size());
     return found[0];
   }
 

@@ -232,8 +232,7 @@ public final class StoredStream {
     openKey =
         new StreamBlock.Key(id, next, openMillis, (long) open.length() + BLOCK_OVERHEAD_BYTES);
     openKey.write(batch.key);
-    batch.value.clear().bytes(open.array(), 0, open.length());
-    batch.put();
+    batch.put(open);
   }
 
   private void delete(StreamBlock.Key block) {

@@ -28,6 +28,11 @@ public interface ConnectionControl {
   /// The name of the setting behind [#payloadBytesMax], for messages.
   String payloadSetting();
 
+  /// See [io.relais.broker.loop.HugePackets#bytesMax].
+  ///
+  /// @return false if the heap has no room for the packet. Then the connection ends
+  boolean admitHugePacket(int packetBytes, int heldBytes, int storedCopies);
+
   /// Whether the client is a bridge of this node.
   boolean isOfBridge();
 

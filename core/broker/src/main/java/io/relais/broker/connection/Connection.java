@@ -497,11 +497,9 @@ public final class Connection extends ChannelInboundHandlerAdapter
     reader.close();
   }
 
-  /// Called for each part of the packet, because the heap can fill up during a slow upload.
-  ///
-  /// @return false if the heap has no room for the packet. Then the connection ends
-  boolean admitHugePacket(int packetBytes, int heldBytes) {
-    long bytesMax = services.hugePackets().bytesMax(heldBytes);
+  @Override
+  public boolean admitHugePacket(int packetBytes, int heldBytes, int storedCopies) {
+    long bytesMax = services.hugePackets().bytesMax(heldBytes, storedCopies);
     if (packetBytes <= bytesMax) {
       return true;
     }

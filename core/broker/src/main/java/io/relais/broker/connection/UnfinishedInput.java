@@ -57,7 +57,8 @@ final class UnfinishedInput implements HeldMemory.Holder {
   ///
   /// @return false if there is not enough memory. Then the connection ends
   boolean append(ByteBuf in, int n) {
-    if (needs > HugePackets.BYTES_MIN && !connection.admitHugePacket(needs, array.length)) {
+    // For each part of the packet, because the heap can fill up during a slow upload.
+    if (needs > HugePackets.BYTES_MIN && !connection.admitHugePacket(needs, array.length, 1)) {
       return false;
     }
     int all = length + n;

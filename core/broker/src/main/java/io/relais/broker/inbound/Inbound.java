@@ -11,6 +11,7 @@ import io.relais.broker.count.Counter;
 import io.relais.broker.device.DeviceMemory;
 import io.relais.broker.device.Traffic;
 import io.relais.broker.inbound.PublishAcks.Owed;
+import io.relais.broker.loop.HugePackets;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;
@@ -152,6 +153,9 @@ public final class Inbound {
       throw refuseTooLarge(view, payloadBytes, payloadTooLarge(payloadBytes));
     }
     Route route = topics.route(view);
+    if (payloadBytes > HugePackets.BYTES_MIN && !admitHuge(view, route, payloadBytes)) {
+      return;
+    }
     if (!route.isPortable() || !view.hasPortableProperties()) {
       onControlCharacters(route);
     }
@@ -180,6 +184,12 @@ public final class Inbound {
     }
     act(authorize(delivery, route, packetId), delivery, route, packetId);
     delivery.end();
+  }
+
+  /// The packet was admitted before its topic was known.
+  private boolean admitHuge(PublishView view, Route route, int payloadBytes) {
+    int copies = distributor.router().storedCopies(route, view.retain());
+    return copies <= 1 || connection.admitHugePacket(payloadBytes, view.array().length, copies);
   }
 
   private void onFromTenant(Tenant tenant, PublishView view, Delivery delivery) {

@@ -34,10 +34,12 @@ public final class HugePackets {
   /// The size of the largest packet that fits at the moment.
   ///
   /// @param heldBytes the part of the used memory that belongs to this packet
-  public long bytesMax(int heldBytes) {
+  /// @param storedCopies how often the store writes the payload; at least 1
+  public long bytesMax(int heldBytes, int storedCopies) {
     // Every node of a cluster handles the message, and another node's budget may be full.
     long waiting = isClustered ? budgets.messages.bytesMax() : budgets.messages.usedBytes();
     long free = heapBytes / 8 * 7 - waiting - usedBytes.getAsLong() + heldBytes;
-    return Math.max(BYTES_MIN, free / (isClustered ? CLUSTER_COPIES : COPIES));
+    int copies = (isClustered ? CLUSTER_COPIES : COPIES) + 2 * (storedCopies - 1);
+    return Math.max(BYTES_MIN, free / copies);
   }
 }

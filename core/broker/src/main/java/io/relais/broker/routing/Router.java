@@ -56,6 +56,13 @@ public final class Router {
     return route.version() == connected.version() && route.durableVersion() == durable.version();
   }
 
+  /// How often the store may write the payload of a message: once for all queues and the retained
+  /// message, and once for each stream.
+  public int storedCopies(Route route, boolean retain) {
+    String topic = route.delayed() == null ? route.topic() : route.delayed().topic();
+    return durable.countStreams(topic) + (retain || durable.qosMax(topic) > 0 ? 1 : 0);
+  }
+
   /// The connected members of a shared group; null if there are none.
   @Nullable SharedGroup group(SubscriptionFilter shared) {
     return connected.group(shared);

@@ -7,6 +7,9 @@ import java.util.Arrays;
 public final class ByteWriter {
   private static final int RESERVE_BYTES_MAX = 256 * 1024;
 
+  /// A writer gets only a few parts of this size, so they do not double its array.
+  private static final int HUGE_BYTES = 2 << 20;
+
   private byte[] array;
   private int length;
 
@@ -48,7 +51,8 @@ public final class ByteWriter {
     if (array.length - length < more) {
       // With a reserve, so that the few bytes after a large payload do not double the array.
       int reserve = Math.min(more / 16, RESERVE_BYTES_MAX);
-      array = Arrays.copyOf(array, Math.max(array.length * 2, length + more + reserve));
+      int doubled = more > HUGE_BYTES ? 0 : array.length * 2;
+      array = Arrays.copyOf(array, Math.max(doubled, length + more + reserve));
     }
   }
 

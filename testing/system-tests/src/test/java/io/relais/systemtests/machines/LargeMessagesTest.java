@@ -43,7 +43,7 @@ class LargeMessagesTest {
   void start(@TempDir Path folder) throws IOException {
     var workload =
         new Workload(
-            Kind.LIVE,
+            Kind.REPLAYED, // adds a stream of load/#
             new Messages(1, 256 * MIB, 1, 1, false),
             new Subscribers(1, 0, 0, Transport.TCP, MQTT_5, false, false));
     nodes = new Nodes(new Scenario(new Machine(4, 512, false, 1), workload, false), folder);
@@ -70,6 +70,20 @@ class LargeMessagesTest {
     assertThat(subscriber.receive().payload().length).isEqualTo(40 * MIB);
     assertThat(nodes.output())
         .containsPattern("Disconnected 'first' .* 94371851 bytes.* larger heap");
+  }
+
+  @Test
+  void a_message_for_a_queue_and_a_stream_needs_more_room() throws IOException {
+    MqttSocket subscriber = connect("subscriber", Connecting::persistent).subscribe("load/t", 1);
+
+    Packet.Disconnect refusal =
+        connect("first", how -> how)
+            .send(message("load/t", 40 * MIB))
+            .expect(Packet.Disconnect.class);
+    connect("second", how -> how).send(message("load/t", 30 * MIB)).expectAck(PacketType.PUBACK, 1);
+
+    assertThat(refusal.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+    assertThat(subscriber.receive().payload().length).isEqualTo(30 * MIB);
   }
 
   @Test
