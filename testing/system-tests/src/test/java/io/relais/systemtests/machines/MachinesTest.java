@@ -99,17 +99,6 @@ class MachinesTest {
     check(new Scenario(new Machine(4, 512, true, 1), workload, true));
   }
 
-  @Test
-  @Tag("release")
-  void a_crowded_cluster_with_512_mib_survives_the_largest_payloads() throws IOException {
-    var workload =
-        new Workload(
-            Kind.LIVE,
-            new Messages(9, 16 << 20, 1, 3, false),
-            new Subscribers(3, 0, 0, Transport.TCP, MQTT_5, true, true));
-    check(new Scenario(new Machine(4, 512, false, 3), workload, true));
-  }
-
   /// The seeds that always run; or one seed; or seeds from that one on, for some minutes.
   static LongStream seeds() {
     Long first = Long.getLong("relais.seed");
@@ -132,6 +121,7 @@ class MachinesTest {
     try {
       check(Scenario.ofSeed(seed));
     } catch (RuntimeException | AssertionError e) {
+      System.out.printf("Seed %d has failed: %s%n", seed, e); // a long run reports only at its end
       throw new AssertionError(
           "%s%nTo repeat it: ./relais test MachinesTest#a_generated_workload_runs_on_a_generated_machine --seed %d"
               .formatted(e.getMessage(), seed),
@@ -144,7 +134,7 @@ class MachinesTest {
     check(new Scenario(machine, new Workload(kind, messages, subscribers), false));
   }
 
-  private static void check(Scenario scenario) throws IOException {
+  static void check(Scenario scenario) throws IOException {
     System.out.println(scenario);
     Path folder = Files.createTempDirectory("relais-machine");
     try (var run = new Run(scenario, folder)) {
