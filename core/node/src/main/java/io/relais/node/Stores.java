@@ -118,17 +118,18 @@ final class Stores {
     }
     if (directory != null) {
       ClusterNode.requireSingle(directory.path(), directory.engine());
-      if (!directory.hasTables()) { // first, because a raised format says that the tables exist
-        directory.openTables(cacheBytes).close();
-      }
-      DataDirectory.raiseFormat(directory.path()); // a cluster does that when it is finalized
     }
     Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);
     try {
+      if (directory != null) {
+        // Only now, because a raised format says that the tables exist. A cluster raises the format
+        // when it is finalized.
+        DataDirectory.raiseFormat(directory.path());
+      }
       return log != null
           ? Store.ofCluster(node, tables, log, failed)
           : Store.ofSingleNode(node, tables, configuration.limits().diskReserveBytes(), failed);
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       tables.close();
       throw e;
     }

@@ -12,6 +12,7 @@ import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
 import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
+import io.relais.storage.tools.StoreCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,6 +167,18 @@ class DataInspectionTest {
       found.append(row.substring(words[0].length())).append('\n');
     }
     assertThat(found.toString()).isEqualTo(PAIRS);
+  }
+
+  @Test
+  void the_store_check_finds_what_keeps_a_single_node_from_starting() throws IOException {
+    for (String pattern : List.of("state", "state/.*[.]log")) {
+      copy(samples.current().resolve("single"), data);
+      apply(FileFault.MISSING, pattern, "single");
+
+      try (var directory = DataDirectory.open(data, ENGINES.tables())) {
+        assertThat(StoreCheck.check(directory).damages().getFirst().what()).contains("missing");
+      }
+    }
   }
 
   @Test

@@ -362,13 +362,21 @@ class PeersTest {
     String added = "\0\4raft\1" + "\377".repeat(Long.BYTES);
     String later = "\0\0"; // no requests, no limits
     String health = "\0".repeat(16);
+    String since13 = "\0".repeat(Long.BYTES) + "\377".repeat(Long.BYTES); // log time, last entry
     var bytes = new ByteArrayOutputStream();
 
     presence.write(new DataOutputStream(bytes));
 
-    assertThat(bytes.toString(ISO_8859_1)).startsWith(recorded).endsWith(added + later + health);
+    assertThat(bytes.toString(ISO_8859_1))
+        .startsWith(recorded)
+        .endsWith(added + later + health + since13);
     for (String rest :
-        List.of("", added, added + later, added + later + health + "a later field")) {
+        List.of(
+            "",
+            added,
+            added + later,
+            added + later + health,
+            added + later + health + since13 + "a later field")) {
       byte[] sent = (recorded + "\0".repeat(Long.BYTES) + rest).getBytes(ISO_8859_1);
       assertThat(Presence.read(new DataInputStream(new ByteArrayInputStream(sent))))
           .usingRecursiveComparison()

@@ -131,6 +131,8 @@ public final class StoreCheck {
       } catch (StoreFailure e) {
         found.damage(state.toString(), String.valueOf(e.getMessage()));
       }
+    } else if (DataDirectory.wasUsed(directory.path())) {
+      found.damage(state.toString(), "the tables are missing");
     }
     return found.report(directory.format(), diskBytes);
   }
