@@ -39,9 +39,11 @@ final class RecoveryAdvice {
     copies.sort(Comparator.comparingLong(Copy::lastEntry).reversed().thenComparing(Copy::node));
   }
 
+  /// While a cluster is being created, no node has entries yet.
   boolean isNeeded() {
-    return 2 * copies.stream().filter(copy -> copy.isIntact && voters.contains(copy.node)).count()
-        <= voters.size();
+    return (copies.getFirst().lastEntry > 0 || copies.stream().noneMatch(Copy::isIntact))
+        && 2 * copies.stream().filter(copy -> copy.isIntact && voters.contains(copy.node)).count()
+            <= voters.size();
   }
 
   String text() {

@@ -42,6 +42,13 @@ class RecoveryAdviceTest {
   }
 
   @Test
+  void a_cluster_that_is_being_created_needs_no_advice() {
+    assertThat(
+            advice(new Copy("n1", false, -1), TestPresence.of("n2").applied(0).build()).isNeeded())
+        .isFalse();
+  }
+
+  @Test
   void an_intact_majority_needs_no_advice() {
     assertThat(
             advice(new Copy("n1", true, 1), TestPresence.healthy("n2"), TestPresence.healthy("n3"))
