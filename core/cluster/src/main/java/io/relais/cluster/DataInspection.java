@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class DataInspection {
   private static final long CACHE_BYTES = 1 << 20;
 
+  private static final String JOIN_AGAIN =
+      "If the other nodes are healthy, list them in cluster.members and move the data directory away, and this node will copy their data";
+
   private interface Check {
     void run() throws IOException;
   }
@@ -54,7 +57,10 @@ final class DataInspection {
     var inspection = new DataInspection(data, engines.tables());
     inspection.inspectIdentity();
     Membership own = inspection.membership;
-    if (own != null && own.phase() != Phase.JOINING) { // a joining node does not use its files
+    if (own == null && inspection.kind == Kind.INTACT) {
+      inspection.passes(Kind.UNUSABLE, inspection::checkNoCheckpointOfMember);
+    } else if (own != null
+        && own.phase() != Phase.JOINING) { // a joining node does not use its files
       inspection.passes(Kind.UNUSABLE, () -> inspection.inspectMember(own, engines));
     }
     return inspection.verdict();
@@ -71,7 +77,7 @@ final class DataInspection {
     var found = new Verdict(kind, membership, lastEntry, reason, isReadError);
     if (found.needsCopy() && membership != null && !membership.hasOtherCopies()) {
       String advice =
-          ". No other node has a copy. Restore a backup, or run `relais cluster recover` to save what is readable";
+          ". No other node has a copy. Run `relais cluster recover`, which says what it could keep, or restore a backup";
       return new Verdict(Kind.UNUSABLE, membership, lastEntry, reason + advice, isReadError);
     }
     return found;
@@ -104,8 +110,7 @@ final class DataInspection {
 
   private void inspectIdentity() {
     if (!passes(Kind.UNUSABLE, this::readMembership)) {
-      reason +=
-          ". If the other nodes are healthy, list them in cluster.members and move the data directory away, and this node will copy their data";
+      reason += ". " + JOIN_AGAIN;
     } else if (membership == null && !passes(Kind.UNUSABLE, this::checkSingleNode)) {
       reason =
           isReadError
@@ -127,6 +132,30 @@ final class DataInspection {
     Path log = data.resolve(NodeFiles.LOG_FOLDER);
     if (membership == null && AppliedMark.isIn(log)) {
       throw StoreFailure.damage("The file " + log.resolve("cluster") + " is missing", null);
+    }
+  }
+
+  /// A member of version 1.2 loses its only membership with its log. The interrupted creation of a
+  /// cluster leaves a checkpoint too, but that equals the tables.
+  private void checkNoCheckpointOfMember() throws IOException {
+    Path folder = data.resolve(NodeFiles.CHECKPOINTS);
+    var checkpoints = new Checkpoints(folder, engine);
+    Path newest = checkpoints.newestFolder();
+    if (newest != null
+        && checkpoints.newest().index() > 0
+        && (checkpoints.newestFirst().size() > 1
+            || !engine.hasTables(tables())
+            || positionIn(newest) != positionIn(tables()))) {
+      throw StoreFailure.damage(
+          "This node has checkpoints of a cluster, but has lost its log. %s. To create a new cluster from this node's data instead, delete %s"
+              .formatted(JOIN_AGAIN, folder),
+          null);
+    }
+  }
+
+  private long positionIn(Path folder) {
+    try (Tables tables = engine.openToRead(folder, CACHE_BYTES)) {
+      return State.positionIn(tables);
     }
   }
 

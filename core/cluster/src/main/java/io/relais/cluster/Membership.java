@@ -63,11 +63,14 @@ record Membership(Phase phase, UUID cluster, String node, Roster roster, String 
   /// Whether an operator has replaced this cluster, by a recovery or from a backup. The data of a
   /// node that waits for a repair is then of no use.
   boolean isReplacedBy(Collection<Presence> others) {
+    // A restored node creates its cluster only when all nodes respond.
+    boolean doAllRespond = others.size() == roster.names().size() - 1;
     return others.stream()
             .noneMatch(other -> includes(other) && other.standing() == Standing.MEMBER)
         && others.stream()
             .filter(other -> !includes(other) && other.roster().has(node))
-            .anyMatch(other -> other.hasLeader() || other.standing() == Standing.ALONE);
+            .anyMatch(
+                other -> other.hasLeader() || doAllRespond && other.standing() == Standing.ALONE);
   }
 
   /// @return null if [#encode] has not written this

@@ -45,7 +45,16 @@ record MembershipFiles(Path data) implements KnownMembers.Storage {
     if (original == null && copy == null && exist()) {
       throw StoreFailure.damage("The file " + original() + " is corrupt or missing", null);
     }
-    return original != null && (copy == null || canFollow(copy, original)) ? original : copy;
+    if (original == null || copy == null) {
+      return original == null ? copy : original;
+    }
+    // A version that a flipped bit has raised would spread to all nodes.
+    boolean hasSameMembers =
+        original.cluster().equals(copy.cluster())
+            && original.roster().seats().equals(copy.roster().seats())
+            && original.roster().format() == copy.roster().format();
+    Membership candidate = hasSameMembers ? original.with(copy.roster()) : original;
+    return canFollow(copy, candidate) ? candidate : copy;
   }
 
   private boolean canFollow(Membership copy, Membership original) {
@@ -54,6 +63,7 @@ record MembershipFiles(Path data) implements KnownMembers.Storage {
     }
     return original.node().equals(copy.node())
         && original.logType().equals(copy.logType())
+        && original.roster().format() >= copy.roster().format()
         && (original.roster().equals(copy.roster())
             || original.roster().version() > copy.roster().version());
   }

@@ -88,6 +88,11 @@ public final class Recovery {
     var recovery = new Recovery(data, own, skipped, engines, Clock.SYSTEM);
     try {
       return recovery.run(target == null ? new Target(own.node(), own.roster()) : target);
+    } catch (StoreFailure e) {
+      throw new IOException(
+          "The data of this node cannot be recovered: %s. Nothing was changed. Try another node, or restore a backup"
+              .formatted(e.getMessage()),
+          e);
     } finally {
       DataDirectory.delete(recovery.work);
     }
@@ -157,9 +162,9 @@ public final class Recovery {
     DataDirectory.delete(work);
     PrivateFiles.createFolder(work);
     copyOldTables(tables);
+    AppliedMark.Left applied = AppliedMark.read(old.logFolder);
     boolean hasTables = commandsIn(old.tables) > 0;
-    NodeFiles.Opened opened =
-        hasTables ? old.openIfCurrent(tables, AppliedMark.read(old.logFolder)) : null;
+    NodeFiles.Opened opened = hasTables ? old.openIfCurrent(tables, applied) : null;
     if (opened == null) {
       try {
         opened = old.openCheckpoint(tables);
@@ -182,12 +187,16 @@ public final class Recovery {
           old.checkpoints.isNewestDownloaded() // the log is older
               ? after
               : files.read(after, Long.MAX_VALUE, (at, entry) -> apply(at, entry, applier));
-      if (last < files.committed()
+      long stored = Math.max(files.committed(), applied.last().entry().index());
+      if (last < stored
           && last >= 0
-          && State.positionIn(recovered) >= commandsIn(old.tables)) {
+          && State.positionIn(recovered) >= commandsIn(old.tables)
+          && own.logType().equals(Presence.OWN_LOG)) {
         notes.add(
-            "The log is damaged after entry %d, but had entries up to %d"
-                .formatted(last, files.committed()));
+            "The log is damaged after entry %d, but had entries up to %d".formatted(last, stored));
+      } else if (!hasTables && last == after) {
+        notes.add(
+            "The log is empty after the last checkpoint, and the tables are lost, so later changes may be missing");
       }
       applier.own.state.commit(applier.own.state.wallMillis());
       return last;

@@ -46,6 +46,10 @@ final class RecoveryAdvice {
             <= voters.size();
   }
 
+  boolean hasLostData() {
+    return !copies.stream().allMatch(Copy::isIntact);
+  }
+
   String text() {
     String otherwise =
         silent.isEmpty()
@@ -55,16 +59,16 @@ final class RecoveryAdvice {
     Optional<Copy> best = copies.stream().filter(Copy::isIntact).findFirst();
     Copy newest = copies.getFirst();
     if (best.isEmpty()) {
-      return "No responding node has intact data. %s, restore a backup with `relais store restore`%s"
+      return "No responding node has intact data. %s, %srestore a backup with `relais store restore`"
           .formatted(
               otherwise,
               newest.lastEntry < 0
                   ? ""
-                  : ", or stop %s and run `relais cluster recover` there to save what is readable"
+                  : "stop %s and run `relais cluster recover` there. If that fails or keeps too little, "
                       .formatted(newest.node));
     }
     String advice =
-        "The nodes with intact data are not a majority, and %1$s has the newest data of them. %2$s, stop %1$s, run `relais cluster recover` on %1$s, and start it again"
+        "The nodes with intact data are not a majority, and %1$s has the newest data of them. %2$s, stop %1$s, run `relais cluster recover` on %1$s, and follow the steps that it prints"
             .formatted(best.get().node, otherwise);
     return newest.lastEntry > best.get().lastEntry
         ? "%s. The damaged node %s had newer data, so first try that command on a copy of its data directory"

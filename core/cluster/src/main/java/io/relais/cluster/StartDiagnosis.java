@@ -25,6 +25,9 @@ final class StartDiagnosis {
   private static final Duration LOGS_EACH = Duration.ofSeconds(10);
   private static final Duration LOGS_FIRST = Duration.ofSeconds(3);
 
+  /// Until then, silent nodes are no reason to mention a recovery.
+  private static final Duration OTHERS_START_WITHIN = Duration.ofSeconds(20);
+
   /// What is known at a moment.
   ///
   /// @param own null: the node has not found a cluster yet
@@ -49,9 +52,13 @@ final class StartDiagnosis {
 
   private final ClusterSettings settings;
   private final Interval logs;
+  private final Clock clock;
+  private final long startNanos;
 
   StartDiagnosis(ClusterSettings settings, Clock clock) {
     this.settings = settings;
+    this.clock = clock;
+    this.startNanos = clock.nanos();
     this.logs = new Interval(clock, LOGS_EACH);
     logs.endAfter(LOGS_FIRST);
   }
@@ -165,6 +172,7 @@ final class StartDiagnosis {
     }
     var advice = new RecoveryAdvice(own, situation.data, situation.others.values());
     if (advice.isNeeded()
+        && (advice.hasLostData() || clock.nanos() - startNanos > OTHERS_START_WITHIN.toNanos())
         && own.phase() != Phase.CREATING
         && situation.others.values().stream().noneMatch(Presence::isHealthy)) {
       LOG.atLevel(silent.isEmpty() ? Level.ERROR : Level.WARN).log(advice.text());

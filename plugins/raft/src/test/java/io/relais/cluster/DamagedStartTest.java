@@ -135,6 +135,20 @@ class DamagedStartTest {
   }
 
   @Test
+  void a_witness_keeps_its_log_if_a_backup_is_restored_while_a_member_is_silent()
+      throws IOException {
+    damage("n2", Kind.WITNESS);
+    SampleDirectories.copy(cluster.data("single"), cluster.data("n1"));
+    cluster.launch("n1", ALL);
+    cluster.launch("n2", ALL);
+    assertNotReady("n1", "n2");
+
+    cluster.launch("n3", ALL);
+
+    assertHaveAllData("n3");
+  }
+
+  @Test
   void an_idle_node_stops_if_its_log_closes() {
     cluster.start(ALL);
 

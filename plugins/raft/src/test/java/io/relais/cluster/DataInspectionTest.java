@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -250,6 +251,45 @@ class DataInspectionTest {
 
     assertThat(DataInspection.inspect(data, ENGINES).membership())
         .isEqualTo(before.in(Membership.Phase.JOINING));
+  }
+
+  @Test
+  void no_flipped_bit_changes_the_membership() throws IOException {
+    var files = new MembershipFiles(copy(samples.current().resolve("n2"), data));
+    Membership intact = files.read();
+    for (Path file : find(data, "membership|log/cluster")) {
+      byte[] bytes = Files.readAllBytes(file);
+      for (int bit = 0; bit < 8 * bytes.length; bit++) {
+        byte[] flipped = bytes.clone();
+        flipped[bit / 8] ^= (byte) (1 << bit % 8);
+        Files.write(file, flipped);
+        assertThat(files.read()).as("bit %d of %s", bit, file).isEqualTo(intact);
+      }
+      Files.write(file, bytes);
+    }
+  }
+
+  @Test
+  void a_member_of_version_1_2_without_its_log_is_not_taken_for_a_single_node() throws IOException {
+    new MembershipFiles(copy(samples.current().resolve("n2"), data)).deleteCopy();
+
+    apply(FileFault.MISSING, "log", "n2");
+
+    assertThat(outcome()).isEqualTo('u');
+  }
+
+  @Test
+  void a_recovery_from_only_a_checkpoint_says_that_data_is_missing() throws IOException {
+    for (String lost : List.of("log", "log/[^/]{36}")) {
+      copy(samples.current().resolve("n2"), data);
+      apply(FileFault.EMPTY, "state", "n2");
+      apply(FileFault.MISSING, lost, "n2");
+
+      assertThat(Recovery.run(data, null, Set.of(), ENGINES).notes())
+          .singleElement()
+          .asString()
+          .startsWith("The log is");
+    }
   }
 
   private void check(String rows, Path original) throws IOException {

@@ -56,10 +56,8 @@ final class RecoverCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     out.println(
         recovered.lastEntry() <= 0
-            ? "Kept everything this node had applied:"
-            : "Kept all of this node's data, up to entry "
-                + recovered.lastEntry()
-                + " of the log:");
+            ? "Kept this data:"
+            : "Kept this node's data up to entry " + recovered.lastEntry() + " of the log:");
     StoreCommand.print(recovered.checked(), out);
     out.println();
     recovered.notes().forEach(note -> out.println(note + "."));
@@ -81,7 +79,7 @@ final class RecoverCommand implements Callable<Integer> {
         others.isEmpty()
             ? "Next: start %s. It is a cluster of one, to which you can add nodes."
                 .formatted(recovered.node())
-            : "Next: if %s still has data, stop it and move its data directory away. Then start all nodes. They copy the data of %s."
+            : "Next: if %s still has data, stop it and move its data directory away, unless it is waiting for a repair. Make sure that each empty node lists all members in cluster.members, or it creates a cluster of its own. Then start all nodes. They copy the data of %s."
                 .formatted(String.join(" or ", others), recovered.node());
     return configuration.cluster() == null || configuration.cluster().log() == null
         ? next
