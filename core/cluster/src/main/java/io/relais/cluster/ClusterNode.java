@@ -87,7 +87,7 @@ public final class ClusterNode {
     Recovery.finish(settings.data());
     while (true) {
       try {
-        return new ClusterNode(settings, engines, inspect(settings.data(), engines), failed).open();
+        return new ClusterNode(settings, engines, inspect(settings, engines), failed).open();
       } catch (StartAgainException e) {
         LOG.info(e.getMessage());
         var unused = Thread.interrupted(); // that was the watch
@@ -95,12 +95,13 @@ public final class ClusterNode {
     }
   }
 
-  private static Verdict inspect(Path data, Engines engines) throws InterruptedException {
-    Verdict verdict = DataInspection.inspect(data, engines);
+  private static Verdict inspect(ClusterSettings settings, Engines engines)
+      throws InterruptedException {
+    Verdict verdict = DataInspection.inspect(settings.data(), engines, settings.log() != null);
     for (int retry = 0; retry < READ_RETRIES && verdict.isReadError(); retry++) {
       LOG.warn("{}. Trying again", verdict.reason());
       TimeUnit.SECONDS.sleep(1);
-      verdict = DataInspection.inspect(data, engines);
+      verdict = DataInspection.inspect(settings.data(), engines, settings.log() != null);
     }
     return verdict;
   }

@@ -13,6 +13,7 @@ import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,11 +54,13 @@ final class DataInspection {
   }
 
   /// For a node that is configured as a member of a cluster.
-  static Verdict inspect(Path data, Engines engines) {
+  ///
+  /// @param hasExternalLog as configured. Its server refuses a second cluster in the same log
+  static Verdict inspect(Path data, Engines engines, boolean hasExternalLog) {
     var inspection = new DataInspection(data, engines.tables());
     inspection.inspectIdentity();
     Membership own = inspection.membership;
-    if (own == null && inspection.kind == Kind.INTACT) {
+    if (own == null && inspection.kind == Kind.INTACT && !hasExternalLog) {
       inspection.passes(Kind.UNUSABLE, inspection::checkNoCheckpointOfMember);
     } else if (own != null
         && own.phase() != Phase.JOINING) { // a joining node does not use its files
@@ -122,40 +125,35 @@ final class DataInspection {
 
   private void readMembership() throws IOException {
     membership = new MembershipFiles(data).read();
+    Path log = data.resolve(NodeFiles.LOG_FOLDER);
     if (membership != null) {
+      // Operators can delete this folder to create a new cluster after an external log was lost.
+      if (!membership.logType().equals(Presence.OWN_LOG)
+          && membership.phase() == Phase.MEMBER
+          && Files.notExists(log)
+          && engine.hasTables(tables())) {
+        membership = null;
+      }
       return;
     }
     if (!engine.hasTables(tables())) { // version 1.2 moves its only membership away for a repair
       Membership former = new MembershipFiles(data.resolve(DataDirectory.BEFORE_REPAIR)).read();
       membership = former == null ? null : former.in(Phase.JOINING);
     }
-    Path log = data.resolve(NodeFiles.LOG_FOLDER);
     if (membership == null && AppliedMark.isIn(log)) {
       throw StoreFailure.damage("The file " + log.resolve("cluster") + " is missing", null);
     }
   }
 
   /// A member of version 1.2 loses its only membership with its log. The interrupted creation of a
-  /// cluster leaves a checkpoint too, but that equals the tables.
+  /// cluster leaves a checkpoint too, but with the index 0.
   private void checkNoCheckpointOfMember() throws IOException {
     Path folder = data.resolve(NodeFiles.CHECKPOINTS);
-    var checkpoints = new Checkpoints(folder, engine);
-    Path newest = checkpoints.newestFolder();
-    if (newest != null
-        && checkpoints.newest().index() > 0
-        && (checkpoints.newestFirst().size() > 1
-            || !engine.hasTables(tables())
-            || positionIn(newest) != positionIn(tables()))) {
+    if (new Checkpoints(folder, engine).newest().index() > 0) {
       throw StoreFailure.damage(
           "This node has checkpoints of a cluster, but has lost its log. %s. To create a new cluster from this node's data instead, delete %s"
               .formatted(JOIN_AGAIN, folder),
           null);
-    }
-  }
-
-  private long positionIn(Path folder) {
-    try (Tables tables = engine.openToRead(folder, CACHE_BYTES)) {
-      return State.positionIn(tables);
     }
   }
 

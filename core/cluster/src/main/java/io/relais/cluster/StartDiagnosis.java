@@ -162,7 +162,9 @@ final class StartDiagnosis {
       return;
     }
     if (situation.needsCopy) {
-      LOG.warn("The repair of this node is waiting for the other nodes to form a majority");
+      LOG.warn(
+          "The repair of this node needs a majority of other nodes{}",
+          silent.isEmpty() ? "" : ". Not running: " + silent);
     } else if (silent.isEmpty() && empty.isEmpty()) {
       LOG.info("Waiting to hear from a leader");
     } else if (silent.isEmpty()) {

@@ -196,7 +196,8 @@ class DamagedStartTest {
       }
       case UNUSABLE -> apply(FileFault.EMPTY, name, "membership|log/cluster");
     }
-    assertThat(DataInspection.inspect(cluster.data(name), ENGINES).kind()).isEqualTo(verdict);
+    assertThat(DataInspection.inspect(cluster.data(name), ENGINES, false).kind())
+        .isEqualTo(verdict);
   }
 
   private void apply(FileFault fault, String name, String pattern) throws IOException {

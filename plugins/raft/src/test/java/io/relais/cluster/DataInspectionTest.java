@@ -249,7 +249,7 @@ class DataInspectionTest {
 
     new NodeFiles(data, ENGINES).setDataAside();
 
-    assertThat(DataInspection.inspect(data, ENGINES).membership())
+    assertThat(DataInspection.inspect(data, ENGINES, false).membership())
         .isEqualTo(before.in(Membership.Phase.JOINING));
   }
 
@@ -334,7 +334,7 @@ class DataInspectionTest {
 
   private Verdict inspect() {
     try (var _ = DataDirectory.open(data, ENGINES.tables())) {
-      return DataInspection.inspect(data, ENGINES);
+      return DataInspection.inspect(data, ENGINES, false);
     } catch (IOException e) {
       return new Verdict(Verdict.Kind.UNUSABLE, null, -1, e.toString(), false);
     }

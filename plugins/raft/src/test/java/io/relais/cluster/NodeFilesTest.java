@@ -139,7 +139,7 @@ class NodeFilesTest {
   }
 
   private int repairsAtStart() throws IOException {
-    Verdict verdict = DataInspection.inspect(data, ENGINES);
+    Verdict verdict = DataInspection.inspect(data, ENGINES, false);
     open().follow(verdict);
     Membership own = Objects.requireNonNull(verdict.membership());
     try (EntryApplier entries = open().open(own, Clock.SYSTEM)) {
