@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,18 +37,21 @@ final class NodeProcess {
 
     CountDownLatch broken = new CountDownLatch(1);
     AtomicReference<Throwable> failure = new AtomicReference<>();
+    var hasStarted = new AtomicBoolean();
     Relais node =
         Relais.start(
             loaded,
             Relais.Extensions.NONE,
             Version.withCommit(),
             cause -> {
-              if (Relais.isUrgent(cause)) {
+              // The rest of the start would wait forever for a store that has failed.
+              if (Relais.isUrgent(cause) || !hasStarted.get()) {
                 halt(cause, err);
               }
               failure.set(cause);
               broken.countDown();
             });
+    hasStarted.set(true);
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> end(node, failure.get(), err), "relais-end"));
 
