@@ -88,19 +88,6 @@ final class ReplicatedOrder implements Order {
       new Outcome.Refused(
           ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, Store.NOT_FINALIZED);
 
-  private record Arrived(Position at, ByteBuffer bytes) {
-    LogEntry decode() {
-      byte[] copy = new byte[bytes.remaining()];
-      bytes.get(bytes.position(), copy);
-      return LogEntry.read(copy);
-    }
-
-    /// A larger entry waits alone.
-    int permits() {
-      return Math.min(bytes.remaining(), BYTES_WAITING_MAX);
-    }
-  }
-
   private final Clock clock;
   private final String node;
   private final EntryApplier entries;
@@ -110,9 +97,9 @@ final class ReplicatedOrder implements Order {
   private final ReplicatedLog log;
   private final boolean isExternal;
   private final boolean isReplicated;
-  private final LinkedBlockingQueue<Arrived> arrived =
+  private final LinkedBlockingQueue<ArrivedEntry> arrived =
       new LinkedBlockingQueue<>(ENTRIES_WAITING_MAX);
-  private final Semaphore room = new Semaphore(BYTES_WAITING_MAX); // in `arrived`
+  private final Semaphore room = new Semaphore(BYTES_WAITING_MAX); // until they are applied
   private final ExecutorService sender;
   private final RandomGenerator random;
   private volatile long incarnation;
@@ -207,17 +194,17 @@ final class ReplicatedOrder implements Order {
 
     @Override
     public void apply(Position at, byte[] entry) {
-      apply(at, ByteBuffer.wrap(entry));
+      applyCached(at, ByteBuffer.wrap(entry));
     }
 
     @Override
-    public void apply(Position at, ByteBuffer entry) {
+    public void applyCached(Position at, ByteBuffer entry) {
       if (closed) {
         return;
       }
       try {
-        var next = new Arrived(at, entry);
-        room.acquire(next.permits());
+        var next = new ArrivedEntry(at, entry);
+        room.acquire(permits(next));
         arrived.put(next);
         requests.wake();
       } catch (InterruptedException e) {
@@ -264,7 +251,8 @@ final class ReplicatedOrder implements Order {
   /// @param waitNanos how long to wait for that entry
   /// @return whether this node has joined
   boolean joinStep(long waitNanos) throws InterruptedException {
-    Arrived next = sent == null ? arrived.poll() : arrived.poll(waitNanos, TimeUnit.NANOSECONDS);
+    ArrivedEntry next =
+        sent == null ? arrived.poll() : arrived.poll(waitNanos, TimeUnit.NANOSECONDS);
     if (next != null) {
       apply(next);
     }
@@ -388,7 +376,7 @@ final class ReplicatedOrder implements Order {
   }
 
   private boolean applyAndSend(boolean isClosing) {
-    Arrived next = arrived.poll();
+    ArrivedEntry next = arrived.poll();
     if (next != null) {
       apply(next);
     }
@@ -678,9 +666,8 @@ final class ReplicatedOrder implements Order {
 
   // ---- applying
 
-  private void apply(Arrived next) {
-    room.release(next.permits());
-    LogEntry entry = next.decode();
+  private void apply(ArrivedEntry next) {
+    LogEntry entry = next.take();
     compare(entry);
     Proposal waiting = sent;
     boolean isOwn =
@@ -693,12 +680,13 @@ final class ReplicatedOrder implements Order {
         !entries.apply(
             next.at, entry, isOwn, (command, outcome) -> onApplied(command, outcome, submitted));
     check.onApplied(next.at.index(), state.digest());
-    slow.onApplied(next.at.index(), next.bytes.remaining(), clock.nanos());
+    slow.onApplied(next.at.index(), next.size, clock.nanos());
     if (checkpoints != null) {
-      checkpoints.onApplied(next.bytes.remaining());
+      checkpoints.onApplied(next.size);
     }
     own.effects.flush();
     own.effects.applied(state.position());
+    room.release(permits(next));
     if (waiting == null || !isOwn) {
       return;
     }
@@ -711,6 +699,11 @@ final class ReplicatedOrder implements Order {
       requests.onApplied(waiting.requests);
       requests.answer(new ArrayList<>(waiting.requests));
     }
+  }
+
+  /// A larger entry waits alone.
+  private static int permits(ArrivedEntry entry) {
+    return Math.min(entry.size, BYTES_WAITING_MAX);
   }
 
   private Set<String> voters() {
@@ -839,7 +832,7 @@ final class ReplicatedOrder implements Order {
   @Override
   public ClusterView cluster() {
     ReplicatedLog.Status status = log.status();
-    Arrived next = arrived.peek();
+    ArrivedEntry next = arrived.peek();
     long applied = next == null ? status.given() : Math.min(status.given(), next.at.index() - 1);
     // The log does not learn of commits while the disk hangs, or while this node has stepped aside.
     Map<String, Presence> others = peers == null ? Map.of() : peers.present();

@@ -43,7 +43,7 @@ public interface ReplicatedLog extends AutoCloseable {
     void apply(Position at, byte[] entry);
 
     /// The same for an entry in the log's cache. The replica may keep the buffer.
-    default void apply(Position at, ByteBuffer entry) {
+    default void applyCached(Position at, ByteBuffer entry) {
       byte[] copy = new byte[entry.remaining()];
       entry.get(copy);
       apply(at, copy);

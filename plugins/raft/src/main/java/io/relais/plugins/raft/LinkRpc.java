@@ -15,7 +15,8 @@ import org.apache.ratis.server.leader.LogAppender;
 public final class LinkRpc implements RpcType {
   private static final String FACTORY = "relais.factory";
 
-  private record Factory(Consensus.Settings settings, Followers followers, Candidacy candidacy)
+  private record Factory(
+      Consensus.Settings settings, Followers followers, Candidacy candidacy, RatisInternals ratis)
       implements ServerFactory {
     @Override
     public RpcType getRpcType() {
@@ -30,14 +31,14 @@ public final class LinkRpc implements RpcType {
     @Override
     public LogAppender newLogAppender(
         RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-      return followers.add(new Sender(server, state, follower));
+      return followers.add(new Sender(server, state, follower, ratis.reader(server)));
     }
   }
 
   static Parameters parameters(
-      Consensus.Settings settings, Followers followers, Candidacy candidacy) {
+      Consensus.Settings settings, Followers followers, Candidacy candidacy, RatisInternals ratis) {
     var parameters = new Parameters();
-    parameters.put(FACTORY, new Factory(settings, followers, candidacy), Factory.class);
+    parameters.put(FACTORY, new Factory(settings, followers, candidacy, ratis), Factory.class);
     return parameters;
   }
 

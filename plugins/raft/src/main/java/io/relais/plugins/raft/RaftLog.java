@@ -88,7 +88,7 @@ public final class RaftLog implements Consensus.Log {
               .setStateMachine(new RaftReplica(replica, ratis, disk, failed))
               .setGroup(RaftGroup.valueOf(group, peers(settings.founders())))
               .setProperties(RaftSettings.of(settings))
-              .setParameters(LinkRpc.parameters(settings, followers, candidacy))
+              .setParameters(LinkRpc.parameters(settings, followers, candidacy, ratis))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .build();
       division = server.getDivision(group);
@@ -100,7 +100,7 @@ public final class RaftLog implements Consensus.Log {
     try {
       server.start();
       ratis.keepCommitSignals(division);
-      ratis.watchReads(division, e -> readFailure = e);
+      ratis.redirectReads(division, e -> readFailure = e);
     } catch (IOException | CompletionException e) {
       close(); // releases the lock on the folder, because the node may repair itself
       throw failureToOpen(e);

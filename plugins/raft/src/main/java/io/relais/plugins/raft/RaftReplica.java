@@ -88,7 +88,7 @@ final class RaftReplica extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     try {
-      replica.apply(
+      replica.applyCached(
           new Position(entry.getTerm(), entry.getIndex()),
           entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     } catch (RuntimeException | Error e) {
@@ -104,6 +104,7 @@ final class RaftReplica extends BaseStateMachine {
   @Override
   public CompletableFuture<Void> flush(long index) {
     disk.onSync(index);
+    ratis.cache.trim(requireNonNull(division));
     LogFolder own = folder;
     try {
       if (own != null) {

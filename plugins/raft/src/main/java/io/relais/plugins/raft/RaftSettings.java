@@ -16,6 +16,9 @@ final class RaftSettings {
   /// The largest entry. It must have room for a batch of commands.
   static final int ENTRY_BYTES_MAX = 32 << 20;
 
+  /// The entries that can wait for the thread that writes the log.
+  static final int QUEUED_ENTRIES_MAX = RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT;
+
   private static final Duration FIRST_ELECTION_MAX = Duration.ofMillis(300);
 
   private RaftSettings() {}
@@ -79,10 +82,6 @@ final class RaftSettings {
     // An entry and its length.
     RaftServerConfigKeys.Log.setWriteBufferSize(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8));
     RaftServerConfigKeys.Write.setByteLimit(all, SizeInBytes.valueOf(2L * ENTRY_BYTES_MAX));
-    // A follower whose queue is full holds a lock that its writer needs to answer.
-    RaftServerConfigKeys.Log.Appender.setBufferElementLimit(
-        all,
-        RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT / 2 / InFlightRequests.APPENDS_MAX);
   }
 
   private static TimeDuration time(Duration duration) {

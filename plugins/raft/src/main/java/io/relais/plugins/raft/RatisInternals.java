@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread.
 final class RatisInternals {
+  final RatisCache cache;
   private final Method transactions;
   private final Method removeTransaction;
   private final Method changeToCandidate;
@@ -59,6 +61,7 @@ final class RatisInternals {
       updaterLog = updater.getReturnType().getDeclaredField("raftLog");
       writer = SegmentedRaftLog.class.getDeclaredField("fileLogWorker");
       writeBuffer = writer.getType().getDeclaredField("writeBuffer");
+      cache = new RatisCache();
       replaceTimers();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("This version of Ratis is built differently", e);
@@ -147,15 +150,28 @@ final class RatisInternals {
     set(updaterSignal, call(updater, get(state, division)), new KeptSignal(Duration.ofSeconds(1)));
   }
 
-  /// Reports why the thread that applies entries could not read one. Ratis then closes the log
-  /// without passing on the exception.
-  void watchReads(RaftServer.Division division, Consumer<Throwable> failed) {
+  EntryReader reader(RaftServer.Division division) {
+    return new EntryReader(
+        index -> cache.locate(division, index), Runtime.getRuntime().maxMemory());
+  }
+
+  /// Makes the thread that applies entries use an [EntryReader].
+  ///
+  /// @param failed gets the reason if an entry cannot be read. Ratis then closes the log without
+  ///   passing on the exception
+  void redirectReads(RaftServer.Division division, Consumer<Throwable> failed) {
     Object log = division.getRaftLog();
+    EntryReader reader = reader(division);
     Class<?> type = updaterLog.getType();
-    InvocationHandler watcher =
+    InvocationHandler handler =
         (proxy, method, arguments) -> {
           try {
-            return method.invoke(log, arguments);
+            return method.getName().equals("get")
+                ? reader.read((long) arguments[0])
+                : method.invoke(log, arguments);
+          } catch (RaftLogIOException e) {
+            failed.accept(e);
+            throw e;
           } catch (InvocationTargetException e) {
             failed.accept(e.getTargetException());
             throw e.getTargetException();
@@ -164,7 +180,7 @@ final class RatisInternals {
     set(
         updaterLog,
         call(updater, get(state, division)),
-        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, watcher));
+        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   /// Only the thread that writes the log may use it.
@@ -172,7 +188,7 @@ final class RatisInternals {
     return (ByteBuffer) get(writeBuffer, get(writer, division.getRaftLog()));
   }
 
-  private static Object get(Field field, Object of) {
+  static Object get(Field field, Object of) {
     try {
       return field.get(of);
     } catch (IllegalAccessException e) {
@@ -188,7 +204,7 @@ final class RatisInternals {
     }
   }
 
-  private static @Nullable Object call(Method method, @Nullable Object on, Object... arguments) {
+  static @Nullable Object call(Method method, @Nullable Object on, Object... arguments) {
     try {
       return method.invoke(on, arguments);
     } catch (ReflectiveOperationException e) {

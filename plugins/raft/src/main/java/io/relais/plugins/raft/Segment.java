@@ -3,6 +3,7 @@ package io.relais.plugins.raft;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
@@ -28,6 +31,8 @@ record Segment(Path file, long first, long last) {
   private static final Pattern NAME =
       Pattern.compile(RaftLog.SEGMENT + "(?:inprogress_)?(\\d+)(?:-(\\d+))?");
   private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
+  private static final int VARINT_BYTES_MAX = 5;
+  private static final int PART_BYTES = 64 << 10;
 
   /// The intact entries at the beginning of a segment.
   ///
@@ -73,6 +78,38 @@ record Segment(Path file, long first, long last) {
     return new Contents(this, next - 1, end, !isZeroFrom(bytes, end));
   }
 
+  /// Reads a single entry, with one array of its size.
+  ///
+  /// @throws IOException if no intact entry with this term and index begins at the offset
+  static LogEntryProto readEntry(Path file, long offset, TermIndex expected) throws IOException {
+    byte[] bytes;
+    try (var in = new RandomAccessFile(file.toFile(), "r")) {
+      byte[] start = readAt(in, offset, VARINT_BYTES_MAX);
+      int length = Math.min(declaredLength(start, 0), RaftSettings.ENTRY_BYTES_MAX);
+      bytes = readAt(in, offset, VARINT_BYTES_MAX + length + Integer.BYTES);
+    }
+    int size = entrySize(bytes, 0);
+    LogEntryProto entry = size == 0 ? null : parse(bytes, 0, size);
+    if (entry == null || !TermIndex.valueOf(entry).equals(expected)) {
+      throw new IOException(
+          "Entry %d at byte %d of %s is corrupt or missing"
+              .formatted(expected.getIndex(), offset, file));
+    }
+    return entry;
+  }
+
+  /// Reads in parts, because the JDK copies each part through native memory.
+  ///
+  /// @return fewer bytes if the file ends
+  private static byte[] readAt(RandomAccessFile in, long offset, int count) throws IOException {
+    byte[] bytes = new byte[Math.clamp(in.length() - offset, 0, count)];
+    in.seek(offset);
+    for (int done = 0; done < bytes.length; done += PART_BYTES) {
+      in.readFully(bytes, done, Math.min(bytes.length - done, PART_BYTES));
+    }
+    return bytes;
+  }
+
   private static LogEntryProto parse(byte[] bytes, int at, int size) throws IOException {
     CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes, at, size).newCodedInput();
     in.enableAliasing(true);
@@ -84,21 +121,26 @@ record Segment(Path file, long first, long last) {
   ///
   /// @return the size of all three, or 0 if no intact entry begins here
   private static int entrySize(byte[] bytes, int at) throws IOException {
-    var in = CodedInputStream.newInstance(bytes, at, bytes.length - at);
-    int length;
-    try {
-      length = in.readRawVarint32();
-    } catch (InvalidProtocolBufferException e) {
-      return 0; // the file ends, or these bytes are not a number
-    }
-    if (length <= 0 || length > bytes.length - at - in.getTotalBytesRead() - Integer.BYTES) {
+    int length = declaredLength(bytes, at);
+    int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
+    if (length == 0 || length > bytes.length - at - lengthBytes - Integer.BYTES) {
       return 0;
     }
-    int checked = in.getTotalBytesRead() + length;
+    int checked = lengthBytes + length;
     var checksum = new CRC32C();
     checksum.update(bytes, at, checked);
     boolean isIntact = (int) checksum.getValue() == ByteBuffer.wrap(bytes).getInt(at + checked);
     return isIntact ? checked + Integer.BYTES : 0;
+  }
+
+  /// @return 0 if the file ends, or these bytes are not a length
+  private static int declaredLength(byte[] bytes, int at) throws IOException {
+    try {
+      return Math.max(
+          0, CodedInputStream.newInstance(bytes, at, bytes.length - at).readRawVarint32());
+    } catch (InvalidProtocolBufferException e) {
+      return 0;
+    }
   }
 
   private static boolean isZeroFrom(byte[] bytes, int from) {

@@ -14,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -39,14 +40,17 @@ final class Sender extends LogAppenderBase {
   private static final int WARNS_EACH = 300; // failures, which is about a minute
 
   private final Connections connections;
+  private final EntryReader entries;
   private final String member;
   private final KeptSignal signal = new KeptSignal(Duration.ZERO);
   private final AtomicLong calls = new AtomicLong();
   private volatile @Nullable EntryStream stream;
   private @Nullable Thread heartbeats;
 
-  Sender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+  Sender(
+      RaftServer.Division server, LeaderState state, FollowerInfo follower, EntryReader entries) {
     super(server, state, follower);
+    this.entries = entries;
     connections = (Connections) getServerRpc();
     member = follower.getId().toString();
   }
@@ -178,7 +182,7 @@ final class Sender extends LogAppenderBase {
       return null;
     }
     AppendEntriesRequestProto request =
-        newAppendEntriesRequest(calls.getAndIncrement(), isHeartbeat);
+        isHeartbeat ? newAppendEntriesRequest(calls.getAndIncrement(), true) : withNextEntries();
     if (request != null) {
       int count = request.getEntriesCount();
       resetHeartbeatTrigger();
@@ -188,6 +192,21 @@ final class Sender extends LogAppenderBase {
       }
     }
     return request;
+  }
+
+  /// @return null if the follower needs no entries, or needs a checkpoint first
+  private @Nullable AppendEntriesRequestProto withNextEntries() throws IOException {
+    FollowerInfo follower = getFollower();
+    long next = follower.getNextIndex();
+    TermIndex previous = getPrevious(next);
+    if (previous == null && next > 0 && next != follower.getSnapshotIndex() + 1) {
+      return null;
+    }
+    List<LogEntryProto> batch = entries.readBatch(next, getRaftLog().getNextIndex());
+    return batch.isEmpty()
+        ? null
+        : getLeaderState()
+            .newAppendEntriesRequestProto(follower, batch, previous, calls.getAndIncrement());
   }
 
   /// Call this between making a request and sending it: the next leader may have changed the log.

@@ -1,5 +1,6 @@
 package io.relais.systemtests.machines;
 
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static java.util.stream.Collectors.joining;
 
 import io.netty.handler.ssl.SslContext;
@@ -8,14 +9,18 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Certificates;
+import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.systemtests.hostile.ResidentMemory;
 import io.relais.systemtests.machines.Workload.Transport;
+import io.relais.testkit.Connecting;
 import io.relais.testkit.FaultyDisk;
 import io.relais.testkit.Link;
+import io.relais.testkit.MqttSocket;
 import io.relais.testkit.RelaisProcess;
 import io.relais.testkit.ServerProcess;
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -26,6 +31,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// The processes of a scenario. They have default settings, apart from their addresses and what the
@@ -43,6 +50,25 @@ final class Nodes implements AutoCloseable {
       ServerProcess process, InetSocketAddress tcp, InetSocketAddress port, Path unix, Api api) {
     ResidentMemory memory() {
       return new ResidentMemory(process.pid());
+    }
+
+    /// Connects a client without a keep-alive, and tries again while the node is unavailable.
+    ///
+    /// @param opened gets each socket, so that the test can close it
+    MqttSocket connect(
+        String clientId, UnaryOperator<Connecting> options, Consumer<MqttSocket> opened) {
+      return ProcessCluster.connect(
+          () -> {
+            try {
+              var socket = new MqttSocket(clientId, Link.tcp(tcp), MQTT_5).timeout(Run.STALL_MAX);
+              opened.accept(socket);
+              return socket;
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          },
+          clientId,
+          how -> options.apply(how.keepAlive(0)));
     }
 
     /// The sum of the series whose names begin like this.

@@ -1,10 +1,8 @@
 package io.relais.systemtests.machines;
 
-import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.systemtests.machines.Nodes.Node;
 import io.relais.systemtests.machines.Workload.Kind;
 import io.relais.testkit.Connecting;
@@ -12,7 +10,6 @@ import io.relais.testkit.Link;
 import io.relais.testkit.MqttSocket;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
@@ -307,18 +304,7 @@ final class Run implements AutoCloseable {
   }
 
   private MqttSocket client(Node node, String clientId, UnaryOperator<Connecting> options) {
-    return ProcessCluster.connect(
-        () -> {
-          try {
-            var socket = new MqttSocket(clientId, Link.tcp(node.tcp()), MQTT_5).timeout(STALL_MAX);
-            sockets.add(socket);
-            return socket;
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        },
-        clientId,
-        how -> options.apply(how.keepAlive(0)));
+    return node.connect(clientId, options, sockets::add);
   }
 
   // ---- checks

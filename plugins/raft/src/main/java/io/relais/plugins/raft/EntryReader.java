@@ -1,0 +1,93 @@
+package io.relais.plugins.raft;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the entries of an open log, for the replica and for followers. An entry that has left the
+/// cache is read on its own, and is not cached again. Ratis would load the entry's whole segment,
+/// and needs five times the size of the largest entry to do so.
+///
+/// Owner: any thread.
+///
+/// Limits: a batch has at most [#BATCH_ENTRIES_MAX] entries and [RaftSettings#ENTRY_BYTES_MAX].
+final class EntryReader {
+  /// A follower whose write queue is full holds a lock that its writer needs to respond, so all
+  /// requests in flight must fit into half of that queue.
+  static final int BATCH_ENTRIES_MAX =
+      RaftSettings.QUEUED_ENTRIES_MAX / 2 / InFlightRequests.APPENDS_MAX;
+
+  /// Where an entry is.
+  sealed interface Location {}
+
+  record Cached(LogEntryProto entry) implements Location {}
+
+  /// @param firstInFile the index of the segment's first entry
+  record OnDisk(TermIndex entry, Path file, long firstInFile, long offset) implements Location {}
+
+  private final LongFunction<@Nullable Location> locations;
+  private final long batchBytes;
+
+  /// @param locations returns null for an index that is not in the log
+  /// @param heapBytes a batch ends with the entry that reaches a thirty-second of this size
+  EntryReader(LongFunction<@Nullable Location> locations, long heapBytes) {
+    this.locations = locations;
+    this.batchBytes = heapBytes / 32;
+  }
+
+  /// @return null if the log has no entry with this index
+  @Nullable LogEntryProto read(long index) throws RaftLogIOException {
+    try {
+      return switch (locations.apply(index)) {
+        case null -> null;
+        case Cached cached -> cached.entry;
+        case OnDisk stored -> readFromDisk(stored);
+      };
+    } catch (IOException e) {
+      throw new RaftLogIOException(e);
+    }
+  }
+
+  private static LogEntryProto readFromDisk(OnDisk stored) throws IOException {
+    try {
+      return Segment.readEntry(stored.file, stored.offset, stored.entry);
+    } catch (FileNotFoundException e) {
+      // Ratis has truncated the segment, but its writer has not renamed the file yet.
+      for (Segment segment : Segment.allIn(stored.file.resolveSibling("."))) {
+        if (segment.first() == stored.firstInFile) {
+          return Segment.readEntry(segment.file(), stored.offset, stored.entry);
+        }
+      }
+      throw e;
+    }
+  }
+
+  /// The entries for one request to a follower. If `first` is below `end`, there is at least one.
+  ///
+  /// @param end the index after the log's last entry
+  List<LogEntryProto> readBatch(long first, long end) throws RaftLogIOException {
+    List<LogEntryProto> batch = new ArrayList<>();
+    long bytes = 0;
+    for (long index = first;
+        index < end && bytes < batchBytes && batch.size() < BATCH_ENTRIES_MAX;
+        index++) {
+      LogEntryProto entry = read(index);
+      if (entry == null) {
+        throw new RaftLogIOException("Entry " + index + " is not in the log");
+      }
+      bytes += entry.getSerializedSize();
+      if (bytes > RaftSettings.ENTRY_BYTES_MAX && !batch.isEmpty()) {
+        break;
+      }
+      batch.add(entry);
+    }
+    return batch;
+  }
+}
