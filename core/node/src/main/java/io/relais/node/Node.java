@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,13 +105,17 @@ public final class Node implements ListenerStatus, AutoCloseable {
             : null;
 
     List<AutoCloseable> closedAfter = new ArrayList<>();
+    var interrupter = new StartInterrupter();
+    Consumer<Throwable> failed = options.failed().andThen(interrupter::onFailure);
     Store store;
     try {
-      store =
-          Stores.open(
-              given.configuration(), installed, options.log(), closedAfter, options.failed());
+      store = Stores.open(given.configuration(), installed, options.log(), closedAfter, failed);
     } catch (IOException e) {
+      interrupter.end();
       throw PortAdvice.addTo(e, given, options.hasAdmin());
+    } catch (RuntimeException e) {
+      interrupter.end();
+      throw e;
     }
     var passwords = new Passwords("relais-passwords-", PASSWORD_THREADS);
     closedAfter.add(passwords);
@@ -132,15 +137,23 @@ public final class Node implements ListenerStatus, AutoCloseable {
           StartupConfiguration.of(
               given, store, keyring, options, new SourceOpener(passwords, plugins), factories);
     } catch (IOException | RuntimeException e) {
-      closeAll(List.of(store, plugins));
-      closeAll(closedAfter);
+      try {
+        interrupter.end();
+      } finally {
+        closeAll(List.of(store, plugins));
+        closeAll(closedAfter);
+      }
       throw e;
     }
 
     closedAfter.addAll(List.of(startup.sources(), plugins));
     var node = new Node(clock, options, plugins, startup, store, closedAfter);
     try {
-      node.open(factories, admin, keyring, exchange);
+      try {
+        node.open(factories, admin, keyring, exchange);
+      } finally {
+        interrupter.end(); // a failure of the store replaces the exception that it has caused
+      }
     } catch (IOException e) {
       node.close();
       throw PortAdvice.addTo(e, startup.loaded(), options.hasAdmin());

@@ -27,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ final class TenantsFeature implements Feature {
     store = context.broker().store();
     this.members = members;
     members.record(context.configuration());
-    follow(context.configuration()).join();
+    await(follow(context.configuration()));
     int former = members.former(context.configuration()).size();
     if (former > 0) {
       LOG.warn(
@@ -69,6 +70,18 @@ final class TenantsFeature implements Feature {
         TenantAlarms.KINDS, new TenantAlarms(access, rules, context.running())::troubles);
     context.metrics(meters -> access.tenancy().all().forEach(one -> measure(one, meters)));
     context.limits(this::limits);
+  }
+
+  /// Waits as long as the store needs, but unlike `join`, ends if the start is interrupted.
+  private static void await(CompletableFuture<?> counted) {
+    try {
+      counted.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("The node was stopped during its start", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("The usage of the tenants could not be counted", e);
+    }
   }
 
   /// Whether clients get the same tenants in both configurations.
