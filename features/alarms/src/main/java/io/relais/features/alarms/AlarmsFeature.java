@@ -155,8 +155,7 @@ public final class AlarmsFeature implements Feature {
     kernel.check();
     ClusterView view = store.cluster();
     List<NodeProblem> problems = store.nodeProblems();
-    cluster.checkStores(
-        store.health().damage(), problems, view == null ? 1 : view.addresses().size());
+    cluster.checkStores(store.health().damage(), problems, view);
     if (view != null) {
       ClusterControl control = store.control();
       cluster.checkNodes(

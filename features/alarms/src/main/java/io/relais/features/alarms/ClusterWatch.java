@@ -96,13 +96,14 @@ final class ClusterWatch {
   /// Also for a single node.
   ///
   /// @param ownDamage the error that names a damaged file of this node; null: there is none
-  /// @param nodes 1 on a single node
-  void checkStores(@Nullable String ownDamage, List<NodeProblem> problems, int nodes) {
+  /// @param view null on a single node
+  void checkStores(
+      @Nullable String ownDamage, List<NodeProblem> problems, @Nullable ClusterView view) {
     Map<String, String> damaged = messages(problems, NodeProblem.Kind.DAMAGED);
     if (ownDamage != null) {
       String advice =
-          nodes > 1
-              ? NodeProblem.repairAdvice(nodes)
+          view != null && view.addresses().size() > 1
+              ? NodeProblem.repairAdvice(view.members().size())
               : "the node stops when it reads this file, and backups fail; check the disk, and restore a backup";
       damaged.put(
           ownNode, "the data of %s is damaged (%s); %s".formatted(ownNode, ownDamage, advice));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ClusterWatchTest implements Alarms.Listener {
   private final List<String> events = new ArrayList<>();
+  private final List<String> messages = new ArrayList<>();
   private final ClusterWatch watch =
       new ClusterWatch(new Alarms("n1", () -> 0, new TimeIds("%019d", ""), this), "n1");
   private final Map<String, String> nodes = new HashMap<>(Map.of("n1", "a:1", "n2", "b:1"));
@@ -23,6 +24,7 @@ class ClusterWatchTest implements Alarms.Listener {
   @Override
   public void raised(Alarm alarm) {
     events.add("+" + alarm.name());
+    messages.add(alarm.message());
   }
 
   @Override
@@ -79,9 +81,25 @@ class ClusterWatchTest implements Alarms.Listener {
   @Test
   void damage_to_the_own_store_is_one_alarm() {
     problems = List.of(new NodeProblem(NodeProblem.Kind.DAMAGED, "n1", "it is damaged"));
-    watch.checkStores("9.sst", problems, 3);
-    watch.checkStores(null, List.of(), 3);
+    watch.checkStores("9.sst", problems, view(nodes.keySet()));
+    watch.checkStores(null, List.of(), view(nodes.keySet()));
     assertThat(events).containsExactly("+store-damaged", "-store-damaged");
+  }
+
+  @Test
+  void the_alarm_promises_a_repair_only_if_the_other_voters_are_a_majority() {
+    nodes.put("n3", "c:1");
+
+    watch.checkStores("9.sst", List.of(), view(Set.of("n1", "n2")));
+    watch.checkStores(null, List.of(), view(nodes.keySet()));
+    watch.checkStores("9.sst", List.of(), view(nodes.keySet()));
+
+    assertThat(messages.getFirst()).contains("relais cluster recover");
+    assertThat(messages.getLast()).contains("copies their data");
+  }
+
+  private ClusterView view(Set<String> voters) {
+    return new ClusterView("n1", voters, Set.of(), nodes, 0, 0, null, Set.of(), Set.of());
   }
 
   @Test
