@@ -21,15 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Inspects a data directory before the node opens its log, and returns one [Verdict]. The verdict
 /// is not stored, so a node starts normally if its files come back. The inspection removes only
-/// what a crash has left incomplete.
+/// what a crash has left incomplete. It does not check an external log, see [ExternalStart].
 ///
-/// It reads the table files completely only after a read error, because the time to start must not
-/// depend on the size of the store. The [Scrubber] reads them later.
+/// It reads the table files completely only after a read error or before a rebuild, because the
+/// time to start must not depend on the size of the store. The [Scrubber] reads them later.
 ///
 /// Owner: the thread that starts the node.
 final class DataInspection {
   private static final long CACHE_BYTES = 1 << 20;
 
+  private static final String CHECK_DISK = "; check the disk and the permissions";
   private static final String JOIN_AGAIN =
       "If the other nodes are healthy, list them in cluster.members and move the data directory away, and this node will copy their data";
 
@@ -113,11 +114,11 @@ final class DataInspection {
 
   private void inspectIdentity() {
     if (!passes(Kind.UNUSABLE, this::readMembership)) {
-      reason += ". " + JOIN_AGAIN;
+      reason += isReadError ? CHECK_DISK : ". " + JOIN_AGAIN;
     } else if (membership == null && !passes(Kind.UNUSABLE, this::checkSingleNode)) {
       reason =
           isReadError
-              ? reason + "; check the disk and the permissions"
+              ? reason + CHECK_DISK
               : "The store is damaged: %s; see 'relais store check', or restore a backup. To start without data, move %s away"
                   .formatted(reason, data);
     }
@@ -244,15 +245,23 @@ final class DataInspection {
     // A node has applied an entry of its own when it joined.
     long applied = hasJoined ? Math.max(lastEntry, 1) : lastEntry;
     log.check(new Consensus.Expected(checkpoint, resumesAfter, applied), hasJoined);
-    // An older copy of the whole log folder agrees with its own marks. But the tables have got
-    // their
-    // time from an entry, which was synced before they were written.
-    if (kind == Kind.INTACT
-        && tablesEnd == null
-        && tablesTimeMillis > checkpointTimeMillis
-        && tablesTimeMillis > newestTime(log, checkpoint, Long.MAX_VALUE)) {
+    if (tablesEnd == null && isOlderThanTables(log, checkpoint)) {
       throw new LogFailure("The cluster log of this node is older than its tables", null, true);
     }
+  }
+
+  /// An older copy of the whole log folder agrees with its own marks. But the tables have got their
+  /// time from an entry, which was synced before they were written.
+  private boolean isOlderThanTables(Consensus.StoredLog log, long checkpoint) throws IOException {
+    if (tablesTimeMillis <= checkpointTimeMillis) {
+      return false;
+    }
+    long logTimeMillis = newestTime(log, checkpoint, Long.MAX_VALUE);
+    if (kind == Kind.WITNESS) { // the checkpoint is damaged, so only its entry can tell its time
+      logTimeMillis = Math.max(logTimeMillis, newestTime(log, checkpoint - 1, checkpoint));
+      return logTimeMillis > 0 && tablesTimeMillis > logTimeMillis;
+    }
+    return tablesTimeMillis > logTimeMillis;
   }
 
   /// The latest log time of some entries; 0 if the log has none of them.

@@ -100,21 +100,31 @@ final class KnownMembers {
   ///
   /// @return why the node exits
   String onDamage(StoreFailure damage) {
+    if (!damage.isReadError()) {
+      markAsDiffering();
+      return "The store is damaged. %s. Check the disk. At its next start, this node copies the data from the other nodes"
+          .formatted(damage.getMessage());
+    }
     try {
-      if (damage.isReadError()) {
-        storage.requestVerification();
-      } else {
-        enter(Phase.DIFFERING);
-      }
+      storage.requestVerification();
     } catch (IOException e) {
       LOG.error(
-          "This node could not record the damage, so it may fail again after its next start", e);
+          "This node could not record the read error, so it may fail again after its next start",
+          e);
     }
-    return damage.isReadError()
-        ? "The disk has failed a read. %s. Check the disk. At its next start, this node verifies its data"
-            .formatted(damage.getMessage())
-        : "The store is damaged. %s. Check the disk. At its next start, this node copies the data from the other nodes"
-            .formatted(damage.getMessage());
+    return "The disk has failed a read. %s. Check the disk. At its next start, this node verifies its data"
+        .formatted(damage.getMessage());
+  }
+
+  /// Makes the next start replace this node's data with a copy from the other nodes.
+  void markAsDiffering() {
+    try {
+      enter(Phase.DIFFERING);
+    } catch (IOException e) {
+      LOG.error(
+          "This node could not mark its data as invalid. Move its data directory away before it starts again",
+          e);
+    }
   }
 
   /// Takes over a roster of this cluster, unless a newer one is known.

@@ -9,6 +9,7 @@ import io.relais.storage.table.StoreFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// Stores a [Membership] twice, so that a node knows its cluster after a repair has moved its log
@@ -59,13 +60,20 @@ record MembershipFiles(Path data) implements KnownMembers.Storage {
 
   private boolean canFollow(Membership copy, Membership original) {
     if (!original.cluster().equals(copy.cluster())) { // a recovery replaces the folder of the log
-      return Files.notExists(logFolder().resolve(copy.cluster().toString()));
+      return areUnrelated(original.cluster(), copy.cluster())
+          && Files.notExists(logFolder().resolve(copy.cluster().toString()));
     }
     return original.node().equals(copy.node())
         && original.logType().equals(copy.logType())
         && original.roster().format() >= copy.roster().format()
         && (original.roster().equals(copy.roster())
             || original.roster().version() > copy.roster().version());
+  }
+
+  /// A new cluster has a random ID, whereas a corrupt ID still resembles the real one.
+  private static boolean areUnrelated(UUID first, UUID second) {
+    return first.getMostSignificantBits() != second.getMostSignificantBits()
+        && first.getLeastSignificantBits() != second.getLeastSignificantBits();
   }
 
   @Override

@@ -717,21 +717,11 @@ final class ReplicatedOrder implements Order {
       return;
     }
     if (members != null) {
-      markAsWrong(members);
+      members.markAsDiffering();
     }
     throw new StoreFailure(
         "After entry %d of the log, the data of this node differs from the data of %s. Check this node's disk and memory. At its next start, it copies their data"
             .formatted(entry.report().index(), String.join(" and ", majority)));
-  }
-
-  private static void markAsWrong(KnownMembers members) {
-    try {
-      members.enter(Membership.Phase.DIFFERING);
-    } catch (IOException e) {
-      LOG.error(
-          "This node could not mark its data as invalid. Move its data directory away before it starts again",
-          e);
-    }
   }
 
   /// The other nodes have taken away this node's sessions, and ignored its entry. It is sent again

@@ -83,6 +83,22 @@ class DataInspectionTest {
       dddddde log/.*/log_inprogress_.*
       """;
 
+  /// Such a member always resumes from its checkpoint. Older files in a checkpoint's folder are an
+  /// exception that docs/guarantees.md lists. Without its `log` folder, the member counts as a
+  /// single node (`a`), from which operators can create a cluster in a new log.
+  private static final String MEMBER_WITH_EXTERNAL_LOG =
+      """
+      iiiiiie membership
+      ii---iu state
+      ii---ie checkpoints
+      iw---ie checkpoints/[^/]*
+      wwwwwwe checkpoints/.*/CURRENT
+      wwwwwwe checkpoints/.*/MANIFEST-.*
+      wwwwiwe checkpoints/.*[.]sst
+      ai---ie log
+      iiiiiie log/cluster
+      """;
+
   private static final String SINGLE_NODE =
       """
       iiiiiiu lock
@@ -111,7 +127,8 @@ class DataInspectionTest {
   private static final List<FileFault> FOLDER_FAULTS =
       List.of(FileFault.MISSING, FileFault.EMPTY, FileFault.OLDER_COPY);
 
-  private static SampleDirectories samples;
+  private static SampleDirectories shared;
+  private SampleDirectories samples = shared;
   private final Path data;
 
   DataInspectionTest(@TempDir Path home) {
@@ -120,7 +137,7 @@ class DataInspectionTest {
 
   @BeforeAll
   static void createSamples(@TempDir Path home) throws IOException {
-    samples = SampleDirectories.create(home);
+    shared = SampleDirectories.create(home);
   }
 
   @Test
@@ -129,7 +146,7 @@ class DataInspectionTest {
     assertThat(without(SINGLE_NODE, "single")).isEmpty();
   }
 
-  private static List<Path> without(String rows, String node) throws IOException {
+  private List<Path> without(String rows, String node) throws IOException {
     String known = rows.lines().map(row -> row.split(" ", 2)[1]).collect(Collectors.joining("|"));
     return find(samples.current().resolve(node), "(?!(" + known + ")$).+");
   }
@@ -145,6 +162,23 @@ class DataInspectionTest {
     AppliedMark.delete(original.resolve("log"));
 
     check(MEMBER_AFTER_POWER_CUT, original);
+  }
+
+  /// The data cannot be counted here, because only the log's server has the newest entries.
+  @Test
+  void faults_of_a_member_with_an_external_log(@TempDir Path home) throws IOException {
+    samples = shared.withExternalLog("n2", home);
+    Path original = samples.current().resolve("n2");
+    Membership external = new MembershipFiles(original).read();
+
+    check(
+        MEMBER_WITH_EXTERNAL_LOG,
+        original,
+        () -> {
+          Verdict verdict = inspect(true);
+          assertThat(verdict.membership()).isIn(external, null);
+          return verdict.membership() == null && verdict.reason().isEmpty() ? 'a' : letter(verdict);
+        });
   }
 
   @Test
@@ -213,6 +247,26 @@ class DataInspectionTest {
       Files.delete(segment);
     }
     assertThat(outcome()).isEqualTo('i');
+  }
+
+  @Test
+  void a_witness_does_not_vote_with_a_log_that_is_older_than_its_tables() throws IOException {
+    copy(samples.current().resolve("n2"), data);
+    apply(FileFault.OLDER_COPY, "log", "n2");
+    apply(FileFault.OLDER_COPY, "checkpoints", "n2");
+
+    apply(FileFault.MISSING, "checkpoints/.*/CURRENT", "n2");
+
+    assertThat(outcome()).isEqualTo('d');
+  }
+
+  @Test
+  void an_unreadable_membership_is_no_reason_to_move_the_data_away() throws IOException {
+    copy(samples.current().resolve("n2"), data);
+
+    apply(FileFault.UNREADABLE, "membership", "n2");
+
+    assertThat(inspect().reason()).endsWith("check the disk and the permissions");
   }
 
   @Test
@@ -292,31 +346,40 @@ class DataInspectionTest {
     }
   }
 
+  private interface Outcome {
+    char get() throws IOException;
+  }
+
   private void check(String rows, Path original) throws IOException {
+    check(rows, original, this::outcome);
+  }
+
+  private void check(String rows, Path original, Outcome outcome) throws IOException {
     var found = new StringBuilder();
     for (String row : rows.lines().toList()) {
       String pattern = row.split(" ", 2)[1];
       for (FileFault fault : FileFault.values()) {
-        found.append(outcome(fault, pattern, original));
+        found.append(outcome(fault, pattern, original, outcome));
       }
       found.append(' ').append(pattern).append('\n');
     }
     assertThat(found.toString()).isEqualTo(rows);
   }
 
-  private char outcome(FileFault fault, String pattern, Path original) throws IOException {
+  private char outcome(FileFault fault, String pattern, Path original, Outcome outcome)
+      throws IOException {
     Path path = target(copy(original, data), pattern);
     if (!fault.appliesTo(path)) {
       return '-';
     }
     apply(fault, pattern, original.getFileName().toString());
     if (fault != FileFault.UNREADABLE) {
-      return outcome();
+      return outcome.get();
     }
     Verdict first = inspect();
     Files.delete(path);
     copy(original.resolve(data.relativize(path)), path);
-    assertThat(outcome()).as("after %s was unreadable", pattern).isEqualTo('i');
+    assertThat(outcome.get()).as("after %s was unreadable", pattern).isEqualTo('i');
     return letter(first);
   }
 
@@ -333,8 +396,12 @@ class DataInspectionTest {
   }
 
   private Verdict inspect() {
+    return inspect(false);
+  }
+
+  private Verdict inspect(boolean hasExternalLog) {
     try (var _ = DataDirectory.open(data, ENGINES.tables())) {
-      return DataInspection.inspect(data, ENGINES, false);
+      return DataInspection.inspect(data, ENGINES, hasExternalLog);
     } catch (IOException e) {
       return new Verdict(Verdict.Kind.UNUSABLE, null, -1, e.toString(), false);
     }

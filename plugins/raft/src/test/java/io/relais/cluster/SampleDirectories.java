@@ -2,6 +2,7 @@ package io.relais.cluster;
 
 import static io.relais.cluster.StoreCluster.ALL;
 import static io.relais.cluster.StoreCluster.ENGINES;
+import static java.util.Objects.requireNonNull;
 
 import io.relais.storage.DataDirectory;
 import io.relais.storage.StoreLimits;
@@ -40,6 +41,19 @@ record SampleDirectories(Path current, Path older) {
       Files.delete(find(samples.current.resolve(name), "log/.*/log_0-.*").getFirst());
     }
     return samples;
+  }
+
+  /// Copies of one member, converted as if a server kept its log.
+  SampleDirectories withExternalLog(String node, Path home) throws IOException {
+    var converted = new SampleDirectories(home.resolve("current"), home.resolve("older"));
+    for (Path root : List.of(current, older)) {
+      Path folder = Files.createDirectories(home.resolve(root.getFileName()));
+      var files = new MembershipFiles(copy(root.resolve(node), folder.resolve(node)));
+      Membership own = requireNonNull(files.read());
+      files.write(new Membership(own.phase(), own.cluster(), own.node(), own.roster(), "redis"));
+      DataDirectory.delete(files.data().resolve("log").resolve(own.cluster().toString()));
+    }
+    return converted;
   }
 
   private void runSingleNode(int documents) throws IOException {
