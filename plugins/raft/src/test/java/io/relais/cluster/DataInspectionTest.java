@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,6 +43,7 @@ class DataInspectionTest {
       iiiiiiu lock
       uuuuuiu format
       iiiiiie membership
+      iiiiiii addresses
       rr---iu state
       rrrrrre state/CURRENT
       rrrrrre state/MANIFEST-.*
@@ -432,6 +434,7 @@ class DataInspectionTest {
       }
     }
     assertThat(own).isEqualTo(new MembershipFiles(samples.current().resolve("n2")).read());
+    assertThat(new ClusterHints(data).readAddresses()).isIn(SampleDirectories.ADDRESSES, Map.of());
     var files = new NodeFiles(data, ENGINES);
     files.follow(verdict);
     try (EntryApplier entries = files.open(own, Clock.SYSTEM);

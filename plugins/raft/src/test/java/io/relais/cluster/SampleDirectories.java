@@ -7,9 +7,11 @@ import static java.util.Objects.requireNonNull;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.StoreLimits;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /// Real data directories, each with an older copy: `single`, and the members n1 to n3. The nodes n1
 /// and n2 have acknowledged [#DOCUMENTS], of which n3 has missed the last ten.
@@ -17,6 +19,10 @@ import java.util.List;
 /// Owner: none. Tests change only copies.
 record SampleDirectories(Path current, Path older) {
   static final int DOCUMENTS = 50;
+
+  /// What a member remembers of host names. These members use none, so the file is added.
+  static final Map<String, InetAddress> ADDRESSES =
+      Map.of("host", InetAddress.getLoopbackAddress());
 
   static SampleDirectories create(Path home) throws IOException {
     var samples = new SampleDirectories(home.resolve("current"), home.resolve("older"));
@@ -31,6 +37,7 @@ record SampleDirectories(Path current, Path older) {
         } else {
           cluster.stop(ALL);
         }
+        new ClusterHints(cluster.data("n2")).writeAddresses(ADDRESSES);
         samples.runSingleNode(run == 4 ? 20 : 10);
         if (run == 2) {
           copy(samples.current, samples.older);

@@ -87,6 +87,26 @@ class LargeMessagesTest {
   }
 
   @Test
+  void replays_of_huge_messages_share_their_memory_and_release_it() throws IOException {
+    MqttSocket publisher = connect("publisher", how -> how);
+    for (int mebibytes = 8; mebibytes <= 10; mebibytes++) {
+      publisher.send(message("load/t", mebibytes * MIB)).expectAck(PacketType.PUBACK, 1);
+    }
+    for (int i = 0; i < 40; i++) {
+      connectStalling("stalled" + i).subscribe("$replay/0/load/t", 1);
+    }
+
+    MqttSocket reader = connect("reader", how -> how).subscribe("$replay/0/load/t", 1);
+
+    for (int mebibytes = 8; mebibytes <= 10; mebibytes++) {
+      assertThat(reader.receive().payload().length).isEqualTo(mebibytes * MIB);
+    }
+    ended.complete(true);
+    sockets.forEach(MqttSocket::close);
+    await().atMost(Run.STALL_MAX).until(() -> nodes.sum("relais_held_bytes") == 0);
+  }
+
+  @Test
   void the_next_messages_of_many_busy_groups_wait_in_the_store() throws IOException {
     MqttSocket publisher = connect("publisher", how -> how);
     List<MqttSocket> members = new ArrayList<>();
