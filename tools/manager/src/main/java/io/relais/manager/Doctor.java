@@ -46,8 +46,8 @@ public final class Doctor {
                 "service",
                 "" + !(host instanceof LocalHost)),
             "doctor.sh");
-    return host.run(new Script(text, null, Duration.ofMinutes(1)), true, _ -> {})
-        .orFail()
+    return new Script(text, null, Duration.ofMinutes(1))
+        .runOn(host, true, _ -> {})
         .lines()
         .map(line -> line.split("\\|", 3))
         .filter(parts -> parts.length == 3)

@@ -34,6 +34,8 @@ final class Fleet {
   private static final long LAG_MAX = 50;
 
   private static final long PROCESS_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PORT_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration FAILED_START_TIME = Duration.ofSeconds(5);
   private static final int BACKUPS_MAX = 3;
 
   final List<Installation> all;
@@ -73,13 +75,21 @@ final class Fleet {
   }
 
   void awaitReachable(Installation from, Installation to) throws IOException {
-    await(
-        List.of(to),
-        () ->
-            from.ask("reaches", to.instance.peerHost(), "" + to.instance.ports().cluster())
-                    .endsWith("no")
-                ? to
-                : null);
+    await(List.of(to), () -> from.reaches(to) ? null : to);
+  }
+
+  /// For nodes that cannot become ready yet. Watches them long enough to see a start fail.
+  void requireRunning(List<Installation> some) throws IOException {
+    steps.pause(FAILED_START_TIME);
+    requireNoFailure(some);
+  }
+
+  private static void requireNoFailure(List<Installation> some) throws IOException {
+    for (Installation one : some) {
+      if (one.ask("process").equals("failed")) {
+        throw one.failure("failed to start");
+      }
+    }
   }
 
   /// Waits until these nodes work, vote, and have caught up.
@@ -119,25 +129,23 @@ final class Fleet {
     @Nullable Installation find() throws IOException;
   }
 
-  /// Gives up early if the process of one of these nodes has failed.
+  /// Gives up early if the process of one of these nodes has failed, or if a new node cannot talk
+  /// to the others.
   private void await(List<Installation> watched, Late late) throws IOException {
-    long[] looked = {steps.surroundings.nanos()};
+    var watch = new Watch(watched);
     boolean isThere =
         steps.await(
             timeout,
             () -> {
-              if (steps.surroundings.nanos() - looked[0] > PROCESS_POLL_INTERVAL_NANOS) {
-                for (Installation one : watched) {
-                  if (one.ask("process").endsWith("failed")) {
-                    throw one.failure("failed to start");
-                  }
-                }
-                looked[0] = steps.surroundings.nanos();
-              }
+              watch.poll();
               return late.find() == null;
             });
     Installation still = isThere ? null : late.find();
     if (still != null) {
+      List<BlockedPort> blocked = blockedPorts();
+      if (!blocked.isEmpty()) {
+        throw BlockedPort.failure(blocked);
+      }
       int port = still.instance.ports().cluster();
       throw still.failure(
           "is not ready after %d s (--timeout)%s"
@@ -147,6 +155,40 @@ final class Fleet {
                       ? ""
                       : ". Check that the instances can reach each other on ports %d and %d"
                           .formatted(port, port + Instance.Ports.LOG_OFFSET)));
+    }
+  }
+
+  private List<BlockedPort> blockedPorts() throws IOException {
+    return all.size() == 1 ? List.of() : BlockedPort.findAmong(all, steps);
+  }
+
+  /// Looks for reasons to end a wait before its timeout.
+  private final class Watch {
+    private final List<Installation> watched;
+    private long processesNanos = steps.surroundings.nanos();
+    private long portsNanos = processesNanos;
+    private List<BlockedPort> blockedBefore = List.of();
+
+    Watch(List<Installation> watched) {
+      this.watched = watched;
+    }
+
+    void poll() throws IOException {
+      if (steps.surroundings.nanos() - processesNanos > PROCESS_POLL_INTERVAL_NANOS) {
+        requireNoFailure(watched);
+        processesNanos = steps.surroundings.nanos();
+      }
+      if (steps.surroundings.nanos() - portsNanos > PORT_POLL_INTERVAL_NANOS) {
+        List<BlockedPort> blocked = blockedPorts();
+        // A single failure can come from a node that was restarting.
+        if (blocked.stream()
+            .filter(blockedBefore::contains)
+            .anyMatch(BlockedPort::affectsNewNode)) {
+          throw BlockedPort.failure(blocked);
+        }
+        blockedBefore = blocked;
+        portsNanos = steps.surroundings.nanos();
+      }
     }
   }
 

@@ -48,7 +48,7 @@ final class Installation implements AutoCloseable {
   private final Secrets secrets;
   private final ManagerEnvironment surroundings;
   private final Consumer<String> log;
-  private volatile Survey seen = Survey.parse("");
+  private volatile Survey seen = Survey.UNCLAIMED;
   private @Nullable ApiClient api;
   private @Nullable URI apiUrl;
   private long trustedUntilNanos;
@@ -137,9 +137,21 @@ final class Installation implements AutoCloseable {
 
   String run(List<String> call, @Nullable Path input, Duration limit, Consumer<String> lines)
       throws IOException {
-    return host.run(new Script(library + Programs.quoted(call), input, limit), true, lines)
-        .orFail()
-        .strip();
+    return new Script(library + Programs.quoted(call), input, limit).runOn(host, true, lines);
+  }
+
+  /// Returns when the node has been seen to be down.
+  void stop() throws IOException {
+    call("stop");
+    if (survey().isRunning()) {
+      throw new IOException("the node is still running; stop it on its host, and try again");
+    }
+  }
+
+  /// False only if this host has tried to connect to the other node's cluster port, and failed.
+  boolean reaches(Installation other) throws IOException {
+    return !ask("reaches", other.instance.peerHost(), "" + other.instance.ports().cluster())
+        .equals("no");
   }
 
   void configure(Release release) throws IOException {
@@ -166,7 +178,7 @@ final class Installation implements AutoCloseable {
   String health() throws IOException {
     if (!isRelais) {
       return Probes.speaksMqtt(surroundings, host.reach(instance.ports().mqtt()))
-              && ask("process").endsWith("running")
+              && ask("process").equals("running")
           ? READY
           : SILENT;
     }
@@ -196,13 +208,9 @@ final class Installation implements AutoCloseable {
       return true;
     }
     boolean owns =
-        host.run(
-                new Script(library + "owns_port " + instance.ports().dashboard(), null, SHORT),
-                false,
-                _ -> {})
-            .orFail()
-            .strip()
-            .endsWith("yes");
+        new Script(library + "owns_port " + instance.ports().dashboard(), null, SHORT)
+            .runOn(host, false, _ -> {})
+            .equals("yes");
     trustedUntilNanos = surroundings.nanos() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);
     return owns;
   }

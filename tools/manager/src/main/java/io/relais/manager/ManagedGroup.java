@@ -288,6 +288,7 @@ public final class ManagedGroup implements AutoCloseable {
         > group().instances().size()) {
       steps.step("wait until ready", () -> fleet.awaitReady(chosen));
     } else {
+      steps.step("check for failed starts", () -> fleet.requireRunning(chosen));
       steps.dialog.tell(
           "The cluster serves clients when more than half of its instances are running.");
     }
@@ -298,10 +299,26 @@ public final class ManagedGroup implements AutoCloseable {
     steps.each(
         chosen(names),
         one -> {
-          if (one.survey().claimed() && !one.seen().process().equals("stopped")) {
-            steps.step(one, "stop", () -> one.call("stop"));
+          one.survey();
+          requireSameHost(one);
+          if (one.seen().claimed() && !one.seen().process().equals("stopped")) {
+            steps.step(one, "stop", one::stop);
           }
         });
+  }
+
+  /// If the host in the group's file was mistyped, the node may still run on its real host.
+  private void requireSameHost(Installation one) throws IOException {
+    for (Instance known : files.installed().orElse(group()).instances()) {
+      if (known.name().equals(one.name())
+          && !one.seen().claimed()
+          && !group().provider().isCloud()
+          && !Objects.equals(known.host(), one.instance.host())) {
+        throw new IOException(
+            "it was installed on %s, and is not on %s. Correct its host in %s"
+                .formatted(known.host(), one.instance.host(), files.file()));
+      }
+    }
   }
 
   /// Restarts nodes that do not work at once, and the others one at a time.
@@ -399,8 +416,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// @return the leaving instance, if its host answers
   private List<Installation> leaveCluster(String name, List<Installation> leaving, boolean force)
       throws IOException {
-    List<Installation> reached =
-        survey(force ? List.of() : leaving, "\nIf this host is gone for good, add --force");
+    List<Installation> reached = surveyToDelete(leaving, force);
     var others =
         fleet(
             reached.stream()
@@ -419,6 +435,8 @@ public final class ManagedGroup implements AutoCloseable {
               + name
               + " has the data, because the others have not joined it yet; run `relais manager apply` first");
     }
+    new MemberLists(List.of(group(), files.installed().orElse(group())), secrets, steps)
+        .remove(name, chosen(List.of()), reached);
     if (leaving.isEmpty() && !group().provider().isCloud()) {
       steps.dialog.tell(
           "warning: "
@@ -426,6 +444,16 @@ public final class ManagedGroup implements AutoCloseable {
               + " is not in the group's file, so its files and data stay on its host");
     }
     return leaving.stream().filter(reached::contains).toList();
+  }
+
+  /// @param force whether the hosts of these instances may be unreachable or wrong
+  /// @return all instances whose hosts have responded
+  private List<Installation> surveyToDelete(List<Installation> some, boolean force)
+      throws IOException {
+    List<Installation> needed = force ? List.of() : some;
+    List<Installation> reached = survey(needed, "\nIf this host is gone for good, add --force");
+    steps.each(needed, this::requireSameHost);
+    return reached;
   }
 
   /// Deletes all instances, and then the group.
@@ -442,11 +470,7 @@ public final class ManagedGroup implements AutoCloseable {
       }
     } else if (group().packageId() != null
         || files.installed().isPresent()) { // else no host was touched
-      steps.each(
-          survey(
-              force ? List.of() : chosen(List.of()),
-              "\nIf this host is gone for good, add --force"),
-          one -> uninstall(one, keepData));
+      steps.each(surveyToDelete(chosen(List.of()), force), one -> uninstall(one, keepData));
     }
     if (keepData) {
       steps.dialog.tell(
@@ -470,7 +494,10 @@ public final class ManagedGroup implements AutoCloseable {
       steps.step(
           one,
           keepData ? "stop and uninstall" : "stop, uninstall, and delete " + one.data,
-          () -> one.call("uninstall", keepData ? "keep" : "delete"));
+          () -> {
+            one.stop();
+            one.call("uninstall", keepData ? "keep" : "delete");
+          });
     }
   }
 

@@ -19,9 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param ports those that must be free
 record Release(
     String id, String packageId, String stamp, Map<String, String> files, List<Integer> ports) {
-  static Release of(Group group, Installation at, boolean clustered, Secrets secrets)
+  static Release of(
+      Group group, Instance instance, Installation at, boolean clustered, Secrets secrets)
       throws IOException {
-    Instance instance = at.instance;
     Instance.Ports ports = instance.ports();
     ObjectNode yaml = settings(group, instance);
     OtherBroker other = group.otherBroker();

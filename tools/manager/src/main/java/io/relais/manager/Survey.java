@@ -1,5 +1,6 @@
 package io.relais.manager;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,14 @@ record Survey(
     String dashboardPort,
     List<String> packages,
     List<String> stamps) {
-  static Survey parse(String output) {
+  static final Survey UNCLAIMED =
+      new Survey(false, "", "", "", "", false, false, "", List.of(), List.of());
+
+  /// @param output empty if the host does not belong to this instance
+  static Survey parse(String output) throws IOException {
+    if (output.isEmpty()) {
+      return UNCLAIMED;
+    }
     Map<String, String> all = new HashMap<>();
     output
         .lines()
@@ -34,8 +42,13 @@ record Survey(
         .filter(pair -> pair.length == 2)
         .forEach(pair -> all.put(pair[0], pair[1]));
     UnaryOperator<String> text = name -> all.getOrDefault(name, "");
+    if (!all.containsKey("claimed") || !text.apply("process").matches("running|stopped|failed")) {
+      throw new IOException(
+          "the host's response cannot be parsed, so the state of the node is unknown: "
+              + output.lines().limit(2).toList());
+    }
     return new Survey(
-        all.containsKey("claimed"),
+        true,
         text.apply("process"),
         text.apply("current"),
         text.apply("good"),

@@ -27,27 +27,42 @@ docker_state() {
   else echo stopped; fi
 }
 
+# Runs apt or dpkg, and tries again for ten minutes while another program holds a lock. A new machine often updates itself.
+when_unlocked() {
+  tries=0
+  until said=$("$@" 2>&1); do
+    tries=$((tries + 1))
+    if [ "$tries" -ge 200 ] || ! echo "$said" | grep -qE 'Could not get lock|locked by another process'; then
+      echo "$said" >&2
+      return 1
+    fi
+    [ "$tries" -gt 1 ] || echo "waiting for another program that uses apt"
+    sleep 3
+  done
+  echo "$said"
+}
+
 # Debian only recommends these two. Without them, no container starts on a kernel with AppArmor, and no registry is trusted.
-install_with_needs() { apt-get install -y -qq --no-install-recommends -o DPkg::Lock::Timeout=120 apparmor ca-certificates "$@"; }
+install_with_needs() { when_unlocked apt-get install -y -qq --no-install-recommends apparmor ca-certificates "$@"; }
 
 # install_docker VERSION, which may be empty. A Docker that is already there keeps its version.
 install_docker() {
   umask 022
   export DEBIAN_FRONTEND=noninteractive
-  ! command -v dpkg >/dev/null || [ -z "$(dpkg --audit)" ] || dpkg --configure -a
+  ! command -v dpkg >/dev/null || [ -z "$(dpkg --audit)" ] || when_unlocked dpkg --configure -a
   if ! command -v docker >/dev/null; then
-    apt-get update -qq
+    when_unlocked apt-get update -qq
     exactly=
     [ -z "$1" ] || ! apt-cache madison docker.io | grep -qF " $1 |" || exactly="=$1"
     # From Debian 13 on, the command is a package of its own.
     client=$(apt-cache depends docker.io | sed -n "s/.*Recommends: docker-cli\$/docker-cli$exactly/p")
     install_with_needs "docker.io$exactly" $client || fail "apt cannot install docker.io; fix the apt sources, or install Docker yourself"
   elif is_held "$1"; then
-    apt-get update -qq
+    when_unlocked apt-get update -qq
     install_with_needs || fail "apt cannot install the dependencies of Docker; fix the apt sources, or delete docker-version from the group's file"
     # Docker reads the authorities only once.
     [ -n "$(docker ps -q)" ] || systemctl restart docker
-    apt-mark unhold docker.io
+    when_unlocked apt-mark unhold docker.io
   fi
   systemctl enable --quiet --now docker
   docker version

@@ -46,16 +46,22 @@ survey() {
 }
 
 # Whether the data is that of a cluster. A single node refuses such data.
-has_joined() { [ -f "$data/log/cluster" ]; }
+has_joined() { [ -f "$data/log/cluster" ] || [ -f "$data/membership" ]; }
+
+# Prints the IDs of the users who listen on a port. Listening sockets come first. A busy node has 100,000 others.
+listeners() {
+  for table in /proc/net/tcp*; do
+    awk -v port=":$(printf %04X "$1")" 'NR > 1 && $4 != "0A" { exit } index($2, port) { print $8 }' "$table"
+  done | sort -u
+}
+
+# Prints yes if a program is known to listen on a port.
+listens() { [ ! -r /proc/net/tcp ] || [ -z "$(listeners "$1")" ] || echo yes; }
 
 # Prints yes if only Relais listens on a port. While Relais is down, any user of the host could.
 owns_port() {
   if [ -r /proc/net/tcp ]; then
-    # Listening sockets come first. A busy node has 100,000 others.
-    users=$(for table in /proc/net/tcp*; do
-      awk -v port=":$(printf %04X "$1")" 'NR > 1 && $4 != "0A" { exit } index($2, port) { print $8 }' "$table"
-    done | sort -u)
-    [ ! -d "$data" ] || [ "$users" != "$(stat -L -c %u "$data")" ] || echo yes
+    [ ! -d "$data" ] || [ "$(listeners "$1")" != "$(stat -L -c %u "$data")" ] || echo yes
   else
     [ "$(process)" != running ] || echo yes
   fi

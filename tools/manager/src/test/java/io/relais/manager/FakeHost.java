@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
@@ -25,6 +26,9 @@ import tools.jackson.databind.JsonNode;
 /// Owner: the lock of its [FakeNodes]. Tests change it between commands.
 final class FakeHost implements Host {
   private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^ '])++");
+
+  private static final Pattern FRAMED =
+      Pattern.compile("(?s)echo (?<begin>\\S+)\n\\(\n(?<text>.*)\n\\)\n.*echo (?<end>\\S+)\n.*");
 
   static {
     System.setProperty("sun.net.httpserver.nodelay", "true"); // or each answer takes 40 ms
@@ -49,6 +53,19 @@ final class FakeHost implements Host {
   volatile boolean hasFirewall;
   volatile boolean reachesOthers = true;
   volatile boolean ownsPort = true;
+
+  /// Whether a firewall blocks connections from other hosts to the cluster port.
+  volatile boolean blocksCluster;
+
+  /// What a login script prints before each command.
+  volatile String greeting = "";
+
+  /// Whether a login script ends each session with exit code 0, before the command runs.
+  volatile boolean endsSessions;
+
+  /// Whether `stop` succeeds although the node keeps running.
+  volatile boolean ignoresStop;
+
   volatile String findings = "ok|port 1883 is free|";
   volatile String docker = "missing";
   volatile String offeredDocker = "20.10";
@@ -81,7 +98,25 @@ final class FakeHost implements Host {
     if (privileged && !allowsSudo) {
       throw new IOException("sudo on " + address + " needs a password");
     }
-    String text = script.text();
+    if (endsSessions) {
+      return new Programs.Result(0, greeting, "");
+    }
+    Matcher framed = FRAMED.matcher(script.text());
+    if (!framed.matches()) {
+      Programs.Result result = run(script.text(), privileged, lines);
+      return new Programs.Result(result.code(), greeting + result.out(), result.err());
+    }
+    Programs.Result result = run(framed.group("text"), privileged, lines);
+    String out =
+        "%s%s\n%s%s\n"
+            .formatted(
+                greeting, framed.group("begin"), result.out().indent(0), framed.group("end"));
+    out.lines().forEach(lines);
+    return new Programs.Result(result.code(), out, result.err());
+  }
+
+  private Programs.Result run(String text, boolean privileged, Consumer<String> lines)
+      throws IOException {
     if (text.equals("true") || text.endsWith(Script.of(Map.of(), "doctor.sh"))) {
       return new Programs.Result(0, findings, "");
     }
@@ -132,7 +167,8 @@ final class FakeHost implements Host {
       case "survey" -> owner.equals(instance) ? survey() : "";
       case "process" -> process;
       case "owns_port" -> isRunning() && ownsPort ? "yes" : "";
-      case "reaches" -> reachesOthers && nodes.runsAt(call.get(1)) ? "" : "no";
+      case "reaches" -> reachesOthers && nodes.acceptsPeersAt(call.get(1)) ? "" : "no";
+      case "listens" -> isRunning() && isClustered() ? "yes" : "";
       case "logs", "last_words" -> log;
       case "docker_state" -> docker.matches("missing|stopped|held") ? docker : "running";
       case "docker_version" -> docker;
@@ -172,7 +208,7 @@ final class FakeHost implements Host {
       case "unpack", "import_archive", "pull" -> packages.add(call.get(1));
       case "configure" -> configure(call);
       case "activate" -> activate(call.get(1));
-      case "stop" -> process = "stopped";
+      case "stop" -> process = ignoresStop ? process : "stopped";
       case "point" -> good = call.get(2);
       case "approve" -> {
         good = current;

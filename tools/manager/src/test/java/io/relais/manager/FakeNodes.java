@@ -63,8 +63,8 @@ final class FakeNodes {
     return surroundings.hosts().stream().filter(FakeHost::isRunning).toList();
   }
 
-  boolean runsAt(String address) {
-    return running().stream().anyMatch(host -> host.address.equals(address));
+  boolean acceptsPeersAt(String address) {
+    return running().stream().anyMatch(host -> host.address.equals(address) && !host.blocksCluster);
   }
 
   void onStop(FakeHost host) {
@@ -75,7 +75,8 @@ final class FakeNodes {
 
   /// A new cluster forms when all its nodes run.
   void onStart(FakeHost host) {
-    List<FakeHost> clustered = running().stream().filter(FakeHost::isClustered).toList();
+    List<FakeHost> clustered =
+        running().stream().filter(one -> one.isClustered() && !one.blocksCluster).toList();
     if (members.isEmpty()
         && host.isClustered()
         && clustered.stream()
@@ -89,7 +90,8 @@ final class FakeNodes {
   }
 
   private void admitMembers() {
-    running().forEach(one -> one.hasJoined |= members.containsKey(one.name()));
+    running()
+        .forEach(one -> one.hasJoined |= members.containsKey(one.name()) && !one.blocksCluster);
   }
 
   private String state(FakeHost host) {

@@ -106,6 +106,7 @@ class MembersTest {
     assertThat(said.lines())
         .containsExactly(
             "lyon-1: drain, and leave the cluster",
+            "remove lyon-1 from the configuration of lyon-2, lyon-3",
             "lyon-1: stop, uninstall, and delete /var/lib/relais");
     assertThat(user.nodes.members).containsOnlyKeys("lyon-2", "lyon-3");
     assertThat(user.names()).containsExactly("lyon-2", "lyon-3");

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 ///
 /// Owner: the thread of the test. Any thread may call the [Dialog].
 final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
   interface Command {
     void run(ManagedGroup group) throws IOException;
   }
@@ -38,6 +36,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   final Path folder = Path.of("target", "homes", UUID.randomUUID().toString()).toAbsolutePath();
   final GroupFiles files =
       new GroupFiles(new Home(folder.resolve("state"), folder.resolve("cache")), "lyon");
+  Duration timeout = Duration.ofSeconds(5);
   boolean agrees = true;
   @Nullable String adminPassword;
 
@@ -143,7 +142,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
 
   ManagedGroup manager(boolean isDry) {
     return new ManagedGroup(
-        files, this, new ManagedGroup.Options("1.0", TIMEOUT, isDry), surroundings);
+        files, this, new ManagedGroup.Options("1.0", timeout, isDry), surroundings);
   }
 
   List<GroupStatus.Entry> status() throws IOException {

@@ -59,7 +59,10 @@ class LocalGroupTest {
 
     assertThat(shell.works("add", "--instances", 1)).doesNotContain(password);
     assertThat(shell.works("add")).contains("lyon-3: join the cluster").doesNotContain("restart");
-    shell.works("remove", "lyon-1");
+    assertThat(shell.works("remove", "--dry-run")).contains("removes the last one, lyon-3");
+    assertThat(shell.works("remove", "lyon-1"))
+        .contains("remove lyon-1 from the configuration of lyon-2, lyon-3");
+    shell.works("status", "--check");
 
     assertThat(shell.column("state")).containsExactly("running", "running");
     try (MqttSocket client = Shell.open(shell.column("mqtt").getLast())) {
@@ -67,6 +70,8 @@ class LocalGroupTest {
       assertThat(MqttSocket.text(client.subscribe("kept", 1).receive())).isEqualTo("early");
     }
     shell.works("stop");
+    shell.works("status");
+    shell.fails("status", "--check");
     secretsStayPrivate(password);
     assertThat(shell.ends(2, "destroy")).contains("--yes");
   }

@@ -47,6 +47,7 @@ class SshGroupTest {
           "create", "-i", hosts.key(), "--hosts", "root@%s,ann@%s,ann@%s".formatted(a, b, c));
       shell.edit(text -> text + Shell.QUICK);
       mendAccess(a, b, c);
+      a.run("echo 'printf Welcome' >/root/.bashrc; usermod --shell /bin/bash root");
       mendMachines(a, b);
       addDevice(Shell.find("password: (\\S+)", shell.works("install")));
       assertThat(shell.works("run", "--sudo", "--", "id", "-un")).contains("lyon-3 | root");

@@ -222,6 +222,14 @@ public final class ManagerCommand implements Callable<Integer> {
       throws IOException {
     List<Instance> all = options.group.files().read().instances();
     String name = instance == null ? all.getLast().name() : instance;
+    if (instance == null) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: no instance was named, so this command removes the last one, "
+                  + name
+                  + ". Name the instance to avoid removing the wrong one");
+    }
     String where =
         all.stream()
             .filter(one -> one.name().equals(name) && !one.address().isEmpty())
@@ -366,18 +374,25 @@ public final class ManagerCommand implements Callable<Integer> {
   }
 
   @Command(mixinStandardHelpOptions = true, description = "Shows the instances of a group.")
-  void status(
+  int status(
       @Mixin GroupOption option,
-      @Option(names = "--json", description = "Print JSON.") boolean json)
+      @Option(names = "--json", description = "Print JSON.") boolean json,
+      @Option(names = "--check", description = "Exit with code 1 unless all instances are running.")
+          boolean check)
       throws IOException {
     try (ManagedGroup group = openForReading(option.files(), option)) {
+      GroupStatus status = group.status();
       if (json) {
-        print(Json.MAPPER.writeValueAsString(group.status()));
+        print(Json.MAPPER.writeValueAsString(status));
       } else {
-        table(List.of(group.status()));
+        table(List.of(status));
         print("\nThe group's file is " + option.files().file());
         nameAuthority(group.group(), option.files());
       }
+      boolean isHealthy =
+          status.instances().stream()
+              .allMatch(one -> one.state().equals("running") && one.problem() == null);
+      return check && !isHealthy ? 1 : 0;
     }
   }
 
