@@ -56,7 +56,8 @@ public interface Tables extends AutoCloseable {
   /// Compares the checksums of one file after another, while the tables are in use. Any thread, but
   /// not while the tables are being closed.
   ///
-  /// @param afterFile gets the size of each file, and returns whether to continue
+  /// @param afterFile gets the size of each file, or of a group of huge values, and returns whether
+  ///   to continue
   /// @throws StoreFailure with the name of a damaged file
   default void scrub(LongPredicate afterFile) {}
 

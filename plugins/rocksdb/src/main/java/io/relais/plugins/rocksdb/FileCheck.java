@@ -47,7 +47,7 @@ final class FileCheck {
     }
   }
 
-  private static Manifest readManifest(Path folder) {
+  private static Manifest readManifest(Path folder) throws IOException {
     if (Files.notExists(folder.resolve("CURRENT"))) {
       throw StoreFailure.damage("The file " + folder.resolve("CURRENT") + " is missing", null);
     }
@@ -55,6 +55,7 @@ final class FileCheck {
     try (var withoutLogs = new SkipLogs();
         var options = new Options().setMaxOpenFiles(64).setWalFilter(withoutLogs);
         RocksDB db = RocksDB.openReadOnly(options, folder.toString())) {
+      BlobFiles.checkComplete(db, folder);
       return new Manifest(db.getLiveFilesMetaData().size(), db.getLatestSequenceNumber());
     } catch (RocksDBException e) {
       throw RocksTables.failure("open", folder, e);

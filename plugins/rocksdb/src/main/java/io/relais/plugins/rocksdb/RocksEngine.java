@@ -46,14 +46,16 @@ public record RocksEngine() implements TableEngine {
     return LogCheck.checkAndCut(folder);
   }
 
-  /// The sorted files never change, so the copy has hard links to them, if the file system can do
-  /// that.
+  /// Table files and blob files never change, so the copy has hard links to them, if the file
+  /// system can do that.
   @Override
   public void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.list(from)) {
       for (Path file : files.toList()) {
         Path there = to.resolve(file.getFileName());
-        if (!file.toString().endsWith(".sst") || !link(there, file)) {
+        String name = file.toString();
+        boolean isImmutable = name.endsWith(".sst") || name.endsWith(BlobFiles.ENDING);
+        if (!isImmutable || !link(there, file)) {
           Files.copy(file, there);
         }
       }

@@ -172,7 +172,7 @@ public final class RocksTables implements Tables {
             .setFormatVersion(5);
     CompressionType none = CompressionType.NO_COMPRESSION;
     CompressionType lz4 = CompressionType.LZ4_COMPRESSION;
-    return new Options()
+    return BlobFiles.enable(new Options())
         .setTableFormatConfig(table)
         .setWriteBufferSize(writeBufferBytes)
         .setMaxWriteBufferNumber(2)
@@ -241,7 +241,7 @@ public final class RocksTables implements Tables {
     boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     boolean isDamage =
         message.contains("No such file or directory")
-            ? isCorrupt || what.equals("open")
+            ? isCorrupt || what.equals("open") || message.contains(BlobFiles.ENDING)
             : isCorrupt && !message.contains("IO error");
     return isDamage ? StoreFailure.damage(message, e) : new StoreFailure(message, e);
   }
@@ -357,6 +357,7 @@ public final class RocksTables implements Tables {
   public void verify() {
     try {
       db.verifyChecksum();
+      BlobFiles.verify(db, unused -> true);
     } catch (RocksDBException e) {
       throw failure("verify", e);
     }
@@ -381,6 +382,11 @@ public final class RocksTables implements Tables {
       if (!afterFile.test(live.size())) {
         return;
       }
+    }
+    try {
+      BlobFiles.verify(db, afterFile);
+    } catch (RocksDBException e) {
+      throw failure("verify", e);
     }
   }
 
