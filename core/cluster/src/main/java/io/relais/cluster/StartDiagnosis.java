@@ -140,9 +140,11 @@ final class StartDiagnosis {
     }
     if (situation.hasLeader && !situation.needsCopy) {
       LOG.info(
-          own.phase() == Phase.CREATING
-              ? "Waiting for the other nodes to join"
-              : "Copying the cluster's data");
+          switch (own.phase()) {
+            case CREATING -> "Waiting for the other nodes to join";
+            case MEMBER -> "Catching up with the other nodes";
+            case JOINING, COPYING, DIFFERING, CLONE, REMOVED -> "Copying the cluster's data";
+          });
       return;
     }
     List<String> empty = Presence.empty(situation.others.values());

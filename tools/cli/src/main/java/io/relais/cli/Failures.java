@@ -77,6 +77,8 @@ final class Failures implements IExecutionExceptionHandler {
       case java.nio.file.NoSuchFileException _ -> message + ": no such file or directory";
       case java.nio.file.AccessDeniedException _ -> message + ": permission denied";
       case java.nio.file.FileAlreadyExistsException _ -> message + " already exists";
+      case IOException _ when message.equals("Input/output error") ->
+          "a disk has failed a read or a write (" + message + "); check the disk, and try again";
       default -> message;
     };
   }

@@ -68,7 +68,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   private static final int LARGE_READ_BYTES = 16 * 1024;
 
-  static final String NO_MAJORITY = "this node cannot reach a majority of its cluster";
+  static final String NO_MAJORITY =
+      "this node cannot reach a majority of its cluster, or the cluster is overloaded";
 
   private final Services services;
   private final LoopParts parts;
