@@ -132,6 +132,10 @@ final class ClusterMember {
     ReplicatedLog openLog = log;
     Set<String> voters = openLog == null ? own.roster().voters() : Majority.voters(openLog);
     problems.update(own, cluster.nodes(), peers.claims().clones());
+    String unreadable = openLog == null ? null : openLog.takeReadFailure();
+    if (unreadable != null) { // the next start inspects the log, and decides whether it is corrupt
+      health.onDamage(StoreFailure.readError(unreadable, null));
+    }
     StoreFailure damage = started() == null ? null : health.failure();
     // At its other steps, the start opens a closed log again.
     boolean needsLog = started() != null || startup.currentStep() == Startup.Step.WITNESS;

@@ -81,7 +81,10 @@ final class DataInspection {
     var found = new Verdict(kind, membership, lastEntry, reason, isReadError);
     if (found.needsCopy() && membership != null && !membership.hasOtherCopies()) {
       String advice =
-          ". No other node has a copy. Run `relais cluster recover`, which says what it could keep, or restore a backup";
+          isReadError
+              ? CHECK_DISK
+              : ". No other node has a copy. Run `relais cluster recover %s`, which says what it could keep, or restore a backup"
+                  .formatted(data);
       return new Verdict(Kind.UNUSABLE, membership, lastEntry, reason + advice, isReadError);
     }
     return found;

@@ -46,7 +46,8 @@ record Majority(Roster roster, List<Presence> nodes) {
   }
 
   /// Whether a member with damaged data can give up its vote: the other voters continue without it,
-  /// and one of them has good data. Several damaged members leave in the order of their names.
+  /// and one of them has good data. Several damaged members leave in the order of their names, but
+  /// a member that takes no part in the log leaves first.
   ///
   /// @param voters the members that have a vote in the log now
   boolean canRepair(String member, Set<String> voters) {
@@ -63,11 +64,13 @@ record Majority(Roster roster, List<Presence> nodes) {
         || 2 * staying > voters.size() - 1 && 2 * staying >= roster.voters().size();
   }
 
-  private static boolean leavesAfter(Presence node, String member) {
+  private boolean leavesAfter(Presence node, String member) {
+    boolean isMemberOutsideLog =
+        nodes.stream().anyMatch(other -> other.node().equals(member) && !other.hasLeader());
     return node.health().isDamaged()
         && node.hasLeader()
         && !node.health().hasSteppedAside()
-        && node.node().compareTo(member) > 0;
+        && (isMemberOutsideLog || node.node().compareTo(member) > 0);
   }
 
   /// The voters that have applied another log than this node, if they are a majority.

@@ -2,6 +2,7 @@ package io.relais.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.relais.cluster.Membership.Phase;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
@@ -63,7 +64,11 @@ record MembershipFiles(Path data) implements KnownMembers.Storage {
       return areUnrelated(original.cluster(), copy.cluster())
           && Files.notExists(logFolder().resolve(copy.cluster().toString()));
     }
-    return original.node().equals(copy.node())
+    boolean clearsMark =
+        original.phase() == Phase.MEMBER
+            && (copy.phase() == Phase.DIFFERING || copy.phase() == Phase.CLONE);
+    return !clearsMark
+        && original.node().equals(copy.node())
         && original.logType().equals(copy.logType())
         && original.roster().format() >= copy.roster().format()
         && (original.roster().equals(copy.roster())

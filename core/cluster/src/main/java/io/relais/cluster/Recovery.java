@@ -101,18 +101,19 @@ public final class Recovery {
   private Result run(Target target) throws IOException {
     Path tables = work.resolve(NodeFiles.TABLES);
     var unused = engines.tables().checkAndCutLog(old.tables); // RocksDB can hang at a torn end
-    long lastEntry = replayInto(tables);
+    long oldCommands = commandsIn(old.tables, true);
+    long lastEntry = replayInto(tables, oldCommands);
     if (!toSkip.isEmpty()) {
       throw new IOException(
           "The log of this node does not have the entries %s, or the node has applied them already. Nothing was changed"
               .formatted(toSkip));
     }
-    if (notes.isEmpty() && commandsIn(old.tables) > commandsIn(tables)) {
+    if (notes.isEmpty() && oldCommands > commandsIn(tables, false)) {
       copyOldTables(tables); // the log is damaged, or another server has it
       lastEntry = -1;
       entries = 0;
     }
-    if (commandsIn(tables) == 0) {
+    if (commandsIn(tables, false) == 0) {
       throw new IOException(
           "The node '%s' has no cluster data. Run this on a node that still has its disk"
               .formatted(own.node()));
@@ -129,6 +130,9 @@ public final class Recovery {
       notes.add(
           "This data belonged to %s, and now belongs to %s (node.id). If that is a mistake, run this again with the right configuration"
               .formatted(own.node(), target.node));
+    }
+    if (target.members != null) {
+      noteOmitted(target.members);
     }
     var next = new NodeFiles(work, engines);
     PrivateFiles.createFolder(next.logFolder);
@@ -157,17 +161,30 @@ public final class Recovery {
     return new Result(target, entries, lastEntry, List.copyOf(notes), kept);
   }
 
+  /// The configuration of a cluster's first node often lists only that node.
+  private void noteOmitted(Roster members) {
+    Set<String> omitted = new TreeSet<>(own.roster().names());
+    omitted.removeAll(members.names());
+    omitted.remove(own.node());
+    if (!omitted.isEmpty()) {
+      notes.add(
+          "The configuration does not list %s, so the new cluster has no such member. Stop each omitted node, and move its data directory away. To keep these members, list them in cluster.members, and run this again"
+              .formatted(String.join(" or ", omitted)));
+    }
+  }
+
+  /// @param oldCommands 0 if the node's tables are damaged
   /// @return the index of the last entry
-  private long replayInto(Path tables) throws IOException {
+  private long replayInto(Path tables, long oldCommands) throws IOException {
     DataDirectory.delete(work);
     PrivateFiles.createFolder(work);
     copyOldTables(tables);
     AppliedMark.Left applied = AppliedMark.read(old.logFolder);
-    boolean hasTables = commandsIn(old.tables) > 0;
+    boolean hasTables = oldCommands > 0;
     NodeFiles.Opened opened = hasTables ? old.openIfCurrent(tables, applied) : null;
     if (opened == null) {
       try {
-        opened = old.openCheckpoint(tables);
+        opened = verified(old.openCheckpoint(tables));
       } catch (StoreFailure e) {
         if (!hasTables || !e.isDamage() || e.isReadError()) {
           throw e;
@@ -190,7 +207,7 @@ public final class Recovery {
       long stored = Math.max(files.committed(), applied.last().entry().index());
       if (last < stored
           && last >= 0
-          && State.positionIn(recovered) >= commandsIn(old.tables)
+          && State.positionIn(recovered) >= oldCommands
           && own.logType().equals(Presence.OWN_LOG)) {
         notes.add(
             "The log is damaged after entry %d, but had entries up to %d".formatted(last, stored));
@@ -200,6 +217,17 @@ public final class Recovery {
       }
       applier.own.state.commit(applier.own.state.wallMillis());
       return last;
+    }
+  }
+
+  /// No other node would accept a copy of corrupt tables.
+  private static NodeFiles.Opened verified(NodeFiles.Opened opened) {
+    try {
+      opened.tables().verify();
+      return opened;
+    } catch (StoreFailure e) {
+      opened.tables().close();
+      throw e;
     }
   }
 
@@ -225,10 +253,14 @@ public final class Recovery {
     }
   }
 
+  /// @param verifies whether to read all files
   /// @return 0 if there are no tables that can be read
-  private long commandsIn(Path folder) throws IOException {
+  private long commandsIn(Path folder, boolean verifies) throws IOException {
     try (Tables tables = engines.tables().openToRead(folder, 1 << 20)) {
       engines.tables().checkFiles(folder);
+      if (verifies) {
+        tables.verify();
+      }
       return State.positionIn(tables);
     } catch (StoreFailure e) {
       return 0;

@@ -59,16 +59,16 @@ final class RecoveryAdvice {
     Optional<Copy> best = copies.stream().filter(Copy::isIntact).findFirst();
     Copy newest = copies.getFirst();
     if (best.isEmpty()) {
-      return "No responding node has intact data. %s, %srestore a backup with `relais store restore`"
+      return "No responding node has intact data. If the nodes report read errors, fix their storage, and they check their files again. %s, %srestore a backup with `relais store restore`"
           .formatted(
               otherwise,
               newest.lastEntry < 0
                   ? ""
-                  : "stop %s and run `relais cluster recover` there. If that fails or keeps too little, "
+                  : "stop %s and run `relais cluster recover` there, with its data directory as the argument. If that fails or keeps too little, "
                       .formatted(newest.node));
     }
     String advice =
-        "The nodes with intact data are not a majority, and %1$s has the newest data of them. %2$s, stop %1$s, run `relais cluster recover` on %1$s, and follow the steps that it prints"
+        "The nodes with intact data are not a majority, and %1$s has the newest data of them. %2$s, stop %1$s, run `relais cluster recover` on %1$s with its data directory as the argument, and follow the steps that it prints"
             .formatted(best.get().node, otherwise);
     return newest.lastEntry > best.get().lastEntry
         ? "%s. The damaged node %s had newer data, so first try that command on a copy of its data directory"

@@ -229,9 +229,10 @@ final class Startup {
     step = Step.BEGIN;
   }
 
-  /// If shared storage has failed, all nodes wait for a repair that none of them needs.
+  /// If shared storage has failed, all nodes wait for a repair that none of them needs. A witness
+  /// keeps its log open for a healthy node, which may need its vote.
   private void inspectAgainIfStuck() throws StartAgainException {
-    if (peers.present().values().stream().anyMatch(Presence::isHealthy)) {
+    if (log != null && peers.present().values().stream().anyMatch(Presence::isHealthy)) {
       inspections.endAfter(INSPECT_AGAIN);
     } else if (verdict().isReadError() && inspections.tryStart()) {
       throw new StartAgainException("Checking whether the files can be read now");

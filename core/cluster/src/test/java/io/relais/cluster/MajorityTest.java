@@ -56,6 +56,18 @@ class MajorityTest {
   }
 
   @Test
+  void a_node_that_cannot_vote_is_repaired_before_a_witness_whatever_their_names() {
+    for (List<String> names : List.of(List.of("n2", "n3"), List.of("n3", "n2"))) {
+      Presence witness = TestPresence.of(names.getFirst()).damaged().build();
+      Presence withoutLog = TestPresence.of(names.getLast()).damaged().leaderless().build();
+      Majority cluster = of(healthy("n1"), witness, withoutLog);
+
+      assertThat(cluster.canRepair(withoutLog.node(), VOTERS)).isTrue();
+      assertThat(cluster.canRepair(witness.node(), VOTERS)).isFalse();
+    }
+  }
+
+  @Test
   void one_of_two_nodes_can_be_repaired() {
     Presence n2 = TestPresence.of("n2").among("n1", "n2").build();
     assertThat(of(n2).canRepair("n1", Set.of("n1", "n2"))).isTrue();

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// These members have no log files, because their log is external or they have not copied it yet.
@@ -49,6 +50,17 @@ class MembershipFilesTest {
       }
       Files.write(file, bytes);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DIFFERING", "CLONE"})
+  void an_older_original_does_not_clear_a_mark(Phase mark) throws IOException {
+    Membership before = member("0c7d5a52-3f0e-4b1c-9a44-6d2e8f1b7c30", Presence.OWN_LOG);
+    files.write(before.in(mark));
+
+    Files.writeString(data.resolve("log/cluster"), before.encode());
+
+    assertThat(files.read()).isEqualTo(before.in(mark));
   }
 
   @ParameterizedTest

@@ -143,6 +143,18 @@ class StartupTest {
   }
 
   @Test
+  void an_unreadable_log_is_inspected_again_although_a_healthy_node_refuses_the_repair()
+      throws Exception {
+    present.put("n2", healthy("n2"));
+    Startup startup = startup(Phase.MEMBER, Verdict.Kind.DAMAGED_LOG, true);
+    run(startup);
+
+    clock.advance(Duration.ofSeconds(15));
+
+    assertThatThrownBy(startup::step).isInstanceOf(StartAgainException.class);
+  }
+
+  @Test
   void a_damaged_node_keeps_its_data_and_its_vote_until_the_leader_takes_the_vote()
       throws Exception {
     present.put("n2", healthy("n2"));

@@ -21,6 +21,7 @@ public final class TestPresence {
   private Standing standing = Standing.MEMBER;
   private long process = 1;
   private boolean isDiskFull;
+  private boolean hasLeader = true;
   private boolean isDamaged;
   private boolean wasRepaired;
   private boolean isAside;
@@ -74,6 +75,11 @@ public final class TestPresence {
     return this;
   }
 
+  public TestPresence leaderless() {
+    hasLeader = false;
+    return this;
+  }
+
   public TestPresence repaired() {
     wasRepaired = true;
     return this;
@@ -104,7 +110,7 @@ public final class TestPresence {
         node,
         standing,
         CLUSTER.toString(),
-        true,
+        hasLeader,
         isDiskFull,
         roster,
         true,

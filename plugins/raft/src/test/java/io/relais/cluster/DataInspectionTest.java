@@ -6,7 +6,9 @@ import static io.relais.cluster.SampleDirectories.find;
 import static io.relais.cluster.StoreCluster.ENGINES;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
@@ -14,6 +16,7 @@ import io.relais.storage.table.StoreFailure;
 import io.relais.storage.table.Tables;
 import io.relais.storage.tools.StoreCheck;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -48,6 +51,7 @@ class DataInspectionTest {
       rrrrrre state/CURRENT
       rrrrrre state/MANIFEST-.*
       rrrrsre state/.*[.]sst
+      rrrrsie state/.*[.]blob
       riiiiie state/.*[.]log
       iiiiiie state/OPTIONS-.*
       iiiiiii state/IDENTITY
@@ -80,6 +84,7 @@ class DataInspectionTest {
       wwwwwwe checkpoints/.*/CURRENT
       wwwwwwe checkpoints/.*/MANIFEST-.*
       wwwwswe checkpoints/.*[.]sst
+      wwwwsie checkpoints/.*[.]blob
       ii---ie checkpoints/.*[.]log
       iiiiiie checkpoints/.*/OPTIONS-.*
       dddddde log/.*/log_inprogress_.*
@@ -109,6 +114,7 @@ class DataInspectionTest {
       uuuuuue state/CURRENT
       uuuuuue state/MANIFEST-.*
       uuuusue state/.*[.]sst
+      uuuusie state/.*[.]blob
       uXXXuXe state/.*[.]log
       iiiiiie state/OPTIONS-.*
       iiiiiii state/IDENTITY
@@ -346,6 +352,55 @@ class DataInspectionTest {
           .asString()
           .startsWith("The log is");
     }
+  }
+
+  @Test
+  void a_recovery_replaces_corrupt_tables_with_the_checkpoint_and_the_log() throws IOException {
+    copy(samples.current().resolve("n2"), data);
+    apply(FileFault.FLIPPED_BIT, "state/.*[.]sst", "n2");
+
+    Recovery.run(data, null, Set.of(), ENGINES);
+
+    try (Tables tables = ENGINES.openTables(data.resolve("state"))) {
+      assertThat(countDocuments(tables)).isEqualTo(DOCUMENTS);
+    }
+  }
+
+  @Test
+  void a_recovery_without_intact_tables_changes_nothing() throws IOException {
+    var files = new MembershipFiles(copy(samples.current().resolve("n2"), data));
+    Membership before = files.read();
+    apply(FileFault.FLIPPED_BIT, "state/.*[.]blob", "n2");
+    apply(FileFault.FLIPPED_BIT, "checkpoints/.*[.]blob", "n2");
+
+    assertThatThrownBy(() -> Recovery.run(data, null, Set.of(), ENGINES))
+        .hasMessageContaining("Nothing was changed");
+
+    assertThat(files.read()).isEqualTo(before);
+  }
+
+  @Test
+  void a_recovery_names_the_members_that_the_configuration_omits() throws IOException {
+    Membership own = new MembershipFiles(copy(samples.current().resolve("n2"), data)).read();
+    Map<String, InetSocketAddress> listed = requireNonNull(own).roster().addresses();
+    listed.remove("n3");
+
+    var target = new Recovery.Target("n2", Roster.ofFounders(listed));
+
+    assertThat(Recovery.run(data, target, Set.of(), ENGINES).notes())
+        .singleElement()
+        .asString()
+        .contains("does not list n3");
+  }
+
+  @Test
+  void a_member_of_version_1_2_with_only_its_tables_is_an_exception() throws IOException {
+    new MembershipFiles(copy(samples.current().resolve("n2"), data)).deleteCopy();
+
+    apply(FileFault.MISSING, "log", "n2");
+    apply(FileFault.MISSING, "checkpoints", "n2");
+
+    assertThat(inspect()).isEqualTo(Verdict.intact(null, -1));
   }
 
   private interface Outcome {

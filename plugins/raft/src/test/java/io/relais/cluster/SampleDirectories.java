@@ -29,6 +29,9 @@ record SampleDirectories(Path current, Path older) {
     try (var cluster = new StoreCluster(samples.current)) {
       for (int run = 1; run <= 4; run++) { // each start makes a table file and a checkpoint
         cluster.start(ALL);
+        if (run == 1) {
+          StoreCluster.writeHugeMessage(cluster.store("n2"));
+        }
         StoreCluster.write(cluster.store("n2"), 10);
         if (run == 4) {
           cluster.stop("n3");
@@ -68,6 +71,9 @@ record SampleDirectories(Path current, Path older) {
         Store store = Store.ofSingleNode("n", directory.openTables(1 << 20), 0, _ -> {})) {
       DataDirectory.raiseFormat(directory.path());
       store.start(StoreLimits.defaults(), new LateEffects());
+      if (StoreCluster.count(store) == 0) {
+        StoreCluster.writeHugeMessage(store);
+      }
       StoreCluster.write(store, documents);
     }
   }

@@ -12,6 +12,7 @@ import io.relais.plugins.raft.TestPorts;
 import io.relais.plugins.rocksdb.RocksEngine;
 import io.relais.storage.Command;
 import io.relais.storage.DataDirectory;
+import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import io.relais.storage.StoreLimits;
 import java.io.IOException;
@@ -144,16 +145,25 @@ final class StoreCluster implements AutoCloseable {
 
   /// Adds documents one by one, and waits for their acknowledgements.
   static void write(Store store, int documents) {
-    Lane lane = store.lane(Runnable::run);
     for (int i = 0; i < documents; i++) {
-      var outcome = new CompletableFuture<Outcome>();
-      lane.submit(
-          new Command.PutDocument(COLLECTION, "" + count(store), true, "x".repeat(2_000)),
-          outcome::complete);
-      lane.flush();
-      assertThat(outcome.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join())
-          .isEqualTo(new Outcome.Found(false));
+      var put = new Command.PutDocument(COLLECTION, "" + count(store), true, "x".repeat(2_000));
+      assertThat(submit(store, put)).isEqualTo(new Outcome.Found(false));
     }
+  }
+
+  /// Stores a retained message that needs a blob file, and that no start reads.
+  static void writeHugeMessage(Store store) {
+    Message message = Message.of("image", new byte[2 << 20], 1, true);
+    assertThat(submit(store, new Command.Append(message, "", 0, 0, List.of(), 0)))
+        .isInstanceOf(Outcome.Appended.class);
+  }
+
+  private static Outcome submit(Store store, Command command) {
+    var outcome = new CompletableFuture<Outcome>();
+    Lane lane = store.lane(Runnable::run);
+    lane.submit(command, outcome::complete);
+    lane.flush();
+    return outcome.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   static int count(Store store) {

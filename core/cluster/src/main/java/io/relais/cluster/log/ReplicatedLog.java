@@ -100,6 +100,12 @@ public interface ReplicatedLog extends AutoCloseable {
     return null;
   }
 
+  /// Why the leader has repeatedly failed to read an entry for a follower, since the last call.
+  /// Null if it has not.
+  default @Nullable String takeReadFailure() {
+    return null;
+  }
+
   /// The node that accepts entries; null: there is no leader now. This is fast enough to call for
   /// each entry.
   @Nullable String leader();

@@ -31,7 +31,8 @@ public final class LinkRpc implements RpcType {
     @Override
     public LogAppender newLogAppender(
         RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-      return followers.add(new Sender(server, state, follower, ratis.reader(server)));
+      return followers.add(
+          new Sender(server, state, follower, ratis.reader(server), followers::onUnreadable));
     }
   }
 

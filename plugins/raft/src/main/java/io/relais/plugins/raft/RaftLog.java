@@ -132,7 +132,7 @@ public final class RaftLog implements Consensus.Log {
     return new LogFailure(
         failure instanceof IOException
             ? "The log in " + settings.folder() + " cannot be opened"
-            : "The log in %s cannot be read (%s). If the other nodes are healthy, move the data directory away, and this node will copy their data. Otherwise, see `relais cluster recover --help`"
+            : "The log in %s cannot be read (%s). Check the disk, and start the node again. If the error persists and the other nodes are healthy, move the data directory away, and this node will copy their data. Otherwise, see `relais cluster recover --help`"
                 .formatted(settings.folder(), failure.getCause()),
         failure);
   }
@@ -224,6 +224,12 @@ public final class RaftLog implements Consensus.Log {
     return voters().contains(settings.node()) || nonVoters().contains(settings.node())
         ? "The cluster log has closed unexpectedly. Look for an error from Ratis above"
         : "This node has lost its vote. If it was being removed, run `relais ctl cluster remove` again";
+  }
+
+  @Override
+  public @Nullable String takeReadFailure() {
+    Throwable failure = followers.takeReadFailure();
+    return failure == null ? null : "The cluster log cannot be read: " + failure.getMessage();
   }
 
   /// Only the innermost exception says what is wrong with the disk.

@@ -7,8 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -27,7 +29,6 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Keeps one follower up to date: opens an [EntryStream] to it, again after each failure, and
 /// offers it a checkpoint if the log is too short.
@@ -37,20 +38,30 @@ final class Sender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
   private static final long OFFERS_EACH_MILLIS = 10;
   private static final long LASTING_MILLIS = 1_000;
-  private static final int WARNS_EACH = 300; // failures, which is about a minute
+
+  /// A read can also fail once because the log was shortened meanwhile.
+  private static final int READ_ATTEMPTS = 10;
 
   private final Connections connections;
   private final EntryReader entries;
+  private final Consumer<Throwable> unreadable;
+  private final AtomicInteger failedReads = new AtomicInteger();
   private final String member;
   private final KeptSignal signal = new KeptSignal(Duration.ZERO);
   private final AtomicLong calls = new AtomicLong();
   private volatile @Nullable EntryStream stream;
   private @Nullable Thread heartbeats;
 
+  /// @param unreadable gets the cause if the entries for this follower cannot be read from the disk
   Sender(
-      RaftServer.Division server, LeaderState state, FollowerInfo follower, EntryReader entries) {
+      RaftServer.Division server,
+      LeaderState state,
+      FollowerInfo follower,
+      EntryReader entries,
+      Consumer<Throwable> unreadable) {
     super(server, state, follower);
     this.entries = entries;
+    this.unreadable = unreadable;
     connections = (Connections) getServerRpc();
     member = follower.getId().toString();
   }
@@ -90,10 +101,7 @@ final class Sender extends LogAppenderBase {
         }
       } catch (IOException e) {
         failures = begun.elapsedTimeMs() < LASTING_MILLIS ? failures + 1 : 0;
-        // An entry can also be missing once, because the log was shortened meanwhile.
-        boolean isUnreadable = e instanceof RaftLogIOException && failures % WARNS_EACH == 10;
-        LOG.atLevel(isUnreadable ? Level.WARN : Level.DEBUG)
-            .log("The log cannot be sent to {}: {}", member, e.toString());
+        LOG.debug("The log cannot be sent to {}: {}", member, e.toString());
       } finally {
         stream = null;
       }
@@ -202,11 +210,24 @@ final class Sender extends LogAppenderBase {
     if (previous == null && next > 0 && next != follower.getSnapshotIndex() + 1) {
       return null;
     }
-    List<LogEntryProto> batch = entries.readBatch(next, getRaftLog().getNextIndex());
+    List<LogEntryProto> batch = read(next);
     return batch.isEmpty()
         ? null
         : getLeaderState()
             .newAppendEntriesRequestProto(follower, batch, previous, calls.getAndIncrement());
+  }
+
+  private List<LogEntryProto> read(long first) throws RaftLogIOException {
+    try {
+      List<LogEntryProto> batch = entries.readBatch(first, getRaftLog().getNextIndex());
+      failedReads.set(0);
+      return batch;
+    } catch (RaftLogIOException e) {
+      if (e.getCause() != null && failedReads.incrementAndGet() % READ_ATTEMPTS == 0) {
+        unreadable.accept(e.getCause());
+      }
+      throw e;
+    }
   }
 
   /// Call this between making a request and sending it: the next leader may have changed the log.
