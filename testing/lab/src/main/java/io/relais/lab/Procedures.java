@@ -81,7 +81,7 @@ final class Procedures {
     for (Node node : cluster.voters()) {
       node.start();
     }
-    cluster.awaitOutput(leader, said, "Most nodes have lost their data");
+    cluster.awaitOutput(leader, said, "run `relais cluster recover` on " + leader.name());
     leader.stop();
     leader.recover();
     leader.start();
