@@ -25,7 +25,7 @@ final class ArrivedEntry {
   LogEntry take() {
     ByteBuffer encoded = requireNonNull(bytes);
     bytes = null;
-    if (encoded.hasArray() && encoded.array().length == size) {
+    if (encoded.hasArray() && encoded.arrayOffset() == 0 && encoded.array().length == size) {
       return LogEntry.read(encoded.array());
     }
     byte[] copy = new byte[size];

@@ -40,7 +40,7 @@ class EntryReaderTest {
 
   private static EntryReader readerOfCache(int entryBytes, long heapBytes) {
     var cached = new EntryReader.Cached(entry(1, 0, entryBytes));
-    return new EntryReader(unused -> cached, heapBytes);
+    return new EntryReader(_ -> cached, heapBytes);
   }
 
   @Test

@@ -130,7 +130,7 @@ class HugeValuesTest {
     }
 
     assertDamage(() -> open(tables -> tables.get(key(1).copy())));
-    assertDamage(() -> open(tables -> tables.scrub(unused -> true)));
+    assertDamage(() -> open(tables -> tables.scrub(_ -> true)));
     assertDamage(() -> open(Tables::verify));
   }
 
