@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -136,7 +137,7 @@ class DataInspectionTest {
       List.of(FileFault.MISSING, FileFault.EMPTY, FileFault.OLDER_COPY);
 
   private static SampleDirectories shared;
-  private SampleDirectories samples = shared;
+  private SampleDirectories samples;
   private final Path data;
 
   DataInspectionTest(@TempDir Path home) {
@@ -146,6 +147,11 @@ class DataInspectionTest {
   @BeforeAll
   static void createSamples(@TempDir Path home) throws IOException {
     shared = SampleDirectories.create(home);
+  }
+
+  @BeforeEach
+  void useSharedSamples() {
+    samples = shared;
   }
 
   @Test
