@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,15 +41,8 @@ class LaggingFollowersTest {
   private final Queue<MqttSocket> sockets = new ConcurrentLinkedQueue<>();
   private Nodes nodes;
 
-  @AfterEach
-  void stop() {
-    sockets.forEach(MqttSocket::close);
-    nodes.close();
-  }
-
-  @Test
-  void a_busy_leader_with_512_mib_sends_the_largest_entries_to_a_lagging_follower(
-      @TempDir Path folder) throws IOException {
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
     var workload =
         new Workload(
             Kind.RETAINED,
@@ -56,6 +50,16 @@ class LaggingFollowersTest {
             new Subscribers(1, 0, 0, Transport.TCP, MQTT_5, false, false));
     nodes = new Nodes(new Scenario(MACHINE, workload, false), folder);
     nodes.start();
+  }
+
+  @AfterEach
+  void stop() {
+    sockets.forEach(MqttSocket::close);
+    nodes.close();
+  }
+
+  @Test
+  void a_busy_leader_with_512_mib_sends_the_largest_entries_to_a_lagging_follower() {
     List<Node> followers = new ArrayList<>(nodes.all());
     Node leader =
         followers.stream()
