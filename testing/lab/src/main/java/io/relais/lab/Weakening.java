@@ -25,7 +25,7 @@ public enum Weakening {
           "sizes(all);",
           "sizes(all); RaftServerConfigKeys.Log.setUnsafeFlushEnabled(all, true);"),
       new Edit("cluster/AppliedMark", "file.write(bytes, 0);", "file.size();"),
-      new Edit("cluster/DataInspection", "tablesTimeMillis > checkpointTimeMillis", "false"),
+      new Edit("cluster/DataInspection", "tablesTimeMillis <= checkpointTimeMillis", "true"),
       new Edit(
           "plugins/raft/LogInspection",
           "stored = Math.max(stored, Math.max(expected.checkpoint(), expected.applied()));",
