@@ -17,34 +17,63 @@ import org.rocksdb.WriteBatch;
 /// Finds losses that RocksDB accepts silently. It creates a new store in an empty folder, does not
 /// miss a write-ahead log, and deletes the table files that a truncated manifest does not list.
 final class FileCheck {
+  /// RocksDB numbers table files, logs and manifests with one counter.
+  ///
+  /// @param tableFiles the numbers of the listed table files
   /// @param lastSequence no write in the table files has a higher sequence number
-  private record Manifest(int tableFiles, long lastSequence) {}
+  private record Manifest(long number, List<Long> tableFiles, long lastSequence) {}
 
   private FileCheck() {}
 
   static void ofCheckpoint(Path folder) throws IOException {
     TableEngine.requireNone(LogCheck.checkComplete(folder));
-    int listed = readManifest(folder).tableFiles;
-    try (var files = Files.list(folder)) {
-      if (files.filter(file -> file.toString().endsWith(".sst")).count() > listed) {
-        throw StoreFailure.damage("The manifest in " + folder + " is incomplete", null);
-      }
+    if (!readManifest(folder).tableFiles.containsAll(tableFilesIn(folder))) {
+      throw StoreFailure.damage("The manifest in " + folder + " is incomplete", null);
     }
   }
 
   static void ofUsedTables(Path folder) throws IOException {
-    long flushed = readManifest(folder).lastSequence;
+    Manifest manifest = readManifest(folder);
     List<Path> logs = LogCheck.logsIn(folder);
     // Restored tables may have no log yet. They get their identity when they are first opened.
     if (logs.isEmpty() && Files.exists(folder.resolve("IDENTITY"))) {
       throw StoreFailure.damage("The write-ahead log in " + folder + " is missing", null);
     }
-    if (!logs.isEmpty() && LogCheck.firstSequence(logs.getFirst()) > flushed + 1) {
+    if (!logs.isEmpty() && lacksWritesBefore(logs.getFirst(), manifest, tableFilesIn(folder))) {
       throw StoreFailure.damage(
           "The writes before %s are missing, so the manifest is incomplete or an older log is lost"
               .formatted(logs.getFirst()),
           null);
     }
+  }
+
+  /// A gap in the sequence numbers is not enough, because a flush drops deletions that cancel a
+  /// write. The order of the files must also show that the manifest lacks a flush. A running store
+  /// flushes into a table file after it has created the next log. A starting store first flushes,
+  /// then creates a log, and then a manifest.
+  private static boolean lacksWritesBefore(Path oldestLog, Manifest manifest, List<Long> tableFiles)
+      throws IOException {
+    long log = numberOf(oldestLog.getFileName().toString());
+    long newestListed = manifest.tableFiles.stream().max(Long::compare).orElse(0L);
+    boolean lacksFlush =
+        log > manifest.number
+            ? newestListed < log
+            : tableFiles.stream().anyMatch(file -> file > newestListed && file < log);
+    return lacksFlush && LogCheck.firstSequence(oldestLog) > manifest.lastSequence + 1;
+  }
+
+  private static List<Long> tableFilesIn(Path folder) throws IOException {
+    try (var files = Files.list(folder)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.matches("\\d+\\.sst"))
+          .map(FileCheck::numberOf)
+          .toList();
+    }
+  }
+
+  private static long numberOf(String fileName) {
+    return Long.parseLong(fileName.replaceAll("\\D", ""));
   }
 
   private static Manifest readManifest(Path folder) throws IOException {
@@ -56,7 +85,10 @@ final class FileCheck {
         var options = new Options().setMaxOpenFiles(64).setWalFilter(withoutLogs);
         RocksDB db = RocksDB.openReadOnly(options, folder.toString())) {
       BlobFiles.checkComplete(db, folder);
-      return new Manifest(db.getLiveFilesMetaData().size(), db.getLatestSequenceNumber());
+      return new Manifest(
+          numberOf(Files.readString(folder.resolve("CURRENT"))),
+          db.getLiveFilesMetaData().stream().map(file -> numberOf(file.fileName())).toList(),
+          db.getLatestSequenceNumber());
     } catch (RocksDBException e) {
       throw RocksTables.failure("open", folder, e);
     }
