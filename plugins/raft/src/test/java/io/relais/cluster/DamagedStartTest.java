@@ -96,6 +96,29 @@ class DamagedStartTest {
     assertHaveAllData(ALL);
   }
 
+  @Test
+  void a_leader_stops_if_it_cannot_read_the_entries_that_a_follower_needs() throws IOException {
+    for (int run = 0; run < 2; run++) { // each run adds a file, and Ratis caches the newest two
+      cluster.start("n1", "n2");
+      cluster.stop("n1", "n2");
+    }
+    cluster.start("n1", "n2");
+    String leader = requireNonNull(requireNonNull(cluster.logs.get("n1")).leader());
+    for (Path segment : find(cluster.data(leader), "log/.*/log_[0-9-]*")) {
+      byte[] entries = Files.readAllBytes(segment);
+      entries[entries.length - 1] ^= 1; // n3 lacks only the end of the newest uncached file
+      Files.write(segment, entries);
+    }
+
+    cluster.launch("n3", ALL);
+
+    polling().until(() -> cluster.failures.containsKey(leader));
+    assertThat(cluster.failures.remove(leader)).hasMessageContaining("is corrupt or missing");
+    cluster.stop(leader);
+    cluster.launch(leader, ALL);
+    assertHaveAllData(ALL);
+  }
+
   /// A repair moves three folders away, one after the other.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
