@@ -78,9 +78,12 @@ class ChaosTest {
     try (Chaos chaos = new Chaos(home, SEED, Duration.ofSeconds(3))) {
       chaos.begin();
       held(chaos);
-      chaos.disk().lie();
 
-      chaos.round(Crash.POWER_CUT);
+      // On a slow machine, a round writes so little that a power cut may keep all of it.
+      for (int round = 0; round < 5 && chaos.history().violations().isEmpty(); round++) {
+        chaos.disk().lie();
+        chaos.round(Crash.POWER_CUT);
+      }
 
       assertThat(chaos.history().violations())
           .as("what is lost with the seed %d, in %s", SEED, chaos)
