@@ -315,6 +315,9 @@ final class Cloud {
         .put("group", files.name())
         .put("ssh_public_key", publicKey());
     machines.forEach(call.putArray("names")::add);
+    if (wanted.module() == null && group.dashboard() != Group.Dashboard.HTTPS) {
+      call.remove(Group.DASHBOARD_FROM);
+    }
     if (wanted.module() == null
         && !call.has("client_ports")
         && group.instances().stream().allMatch(one -> group.hasTls(one) && !group.hasPlain(one))) {
@@ -337,6 +340,9 @@ final class Cloud {
       PrivateFile.replace(file, Script.of(Map.of(), "scaleway/main.tf"));
     }
     Scaleway.requireNewProvider(file);
+    if (group.dashboard() == Group.Dashboard.HTTPS) {
+      Scaleway.requireDashboardRule(file);
+    }
     Scaleway.requireCredentials(steps.surroundings.environment());
     return requireNonNull(file.getParent());
   }

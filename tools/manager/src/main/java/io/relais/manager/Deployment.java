@@ -3,6 +3,7 @@ package io.relais.manager;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -287,25 +288,37 @@ final class Deployment {
     if (group.hasTls(one.instance)) {
       connect(one, Instance.Ports.MQTT_TLS, secrets.devicesAuthority().certificatePem());
     }
+    String dashboard = group.dashboardUrl(one.instance);
+    if (dashboard != null) {
+      String authority = secrets.devicesAuthority().certificatePem();
+      connectFromHere(
+          one,
+          dashboard,
+          () -> steps.surroundings.connectToDashboard(URI.create(dashboard), authority));
+    }
   }
 
   private void connect(Installation one, int port, @Nullable String authority) {
     String where = Instance.joined(one.instance.address(), port);
+    connectFromHere(
+        one,
+        where,
+        () -> {
+          if (steps.surroundings.connect(one.instance.address(), port, authority)
+              && group.provider() != Group.Provider.LOCAL) {
+            steps.dialog.tell("warning: " + where + " accepts clients without a password");
+          }
+        });
+  }
+
+  private void connectFromHere(Installation one, String where, Steps.Action connect) {
     try {
-      steps.step(
-          one,
-          "connect to " + where + " from here",
-          () -> {
-            if (steps.surroundings.connect(one.instance.address(), port, authority)
-                && group.provider() != Group.Provider.LOCAL) {
-              steps.dialog.tell("warning: " + where + " accepts clients without a password");
-            }
-          });
+      steps.step(one, "connect to " + where + " from here", connect);
     } catch (IOException e) { // behind a jump host, that is as it should be
       steps.dialog.tell(
           "warning: "
               + e.getMessage()
-              + ". The broker is running. If devices on this network should reach it, open the port in the firewall");
+              + ". The broker is running. If clients on this network should reach it, open the port in the firewall");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.relais.manager;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,6 +15,24 @@ record Exposure(Group group, List<Opening> firewall) {
   static final String EVERYBODY = "0.0.0.0/0";
 
   record Opening(String ports, String network) {}
+
+  /// Checks a network that the user has typed. A single address gets its prefix length.
+  static String network(String typed) {
+    String[] parts = typed.split("/", 2);
+    int bits = typed.contains(":") ? 128 : 32;
+    String mistake = "'" + typed + "' is not a network; write it like 203.0.113.0/24";
+    try {
+      var _ = InetAddress.ofLiteral(parts[0]);
+    } catch (IllegalArgumentException _) {
+      throw new InvalidInputException(mistake);
+    }
+    Group.require(bits == 128 || parts[0].matches("\\d+(\\.\\d+){3}"), mistake);
+    if (parts.length == 1) {
+      return typed + "/" + bits;
+    }
+    Group.require(parts[1].matches("\\d{1,3}") && Integer.parseInt(parts[1]) <= bits, mistake);
+    return typed;
+  }
 
   List<String> lines() {
     Map<String, String> services = services();
@@ -64,6 +83,9 @@ record Exposure(Group group, List<Opening> firewall) {
       if (group.hasTls(one)) {
         all.put("" + Instance.Ports.MQTT_TLS, "MQTT, TLS");
         all.put("" + Instance.Ports.WEBSOCKET_TLS, "WebSocket, TLS");
+      }
+      if (group.dashboard() == Group.Dashboard.HTTPS) {
+        all.put("" + one.ports().dashboard(), "dashboard, TLS");
       }
       if (group.instances().size() > 1) {
         all.put("" + one.ports().cluster(), "cluster, TLS");

@@ -218,7 +218,7 @@ final class Fleet {
     steps.step(
         "create the manager's API key",
         () -> {
-          try (var api = new ApiClient(anyUp().dashboard())) {
+          try (ApiClient api = anyUp().newApiClient()) {
             if (!signIn(api, secrets.firstPassword())
                 && !signIn(api, steps.dialog.adminPassword())) {
               throw new IOException(

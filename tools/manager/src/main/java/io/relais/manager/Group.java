@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param listen the address on which MQTT and WebSocket listen; null: loopback on this machine,
 ///   and all addresses on hosts
 /// @param devices how they connect; null: without TLS
+/// @param dashboard who can reach the dashboard and the API; null: only the host itself
 /// @param settings of Relais, as in its configuration file
 public record Group(
     Provider provider,
@@ -30,12 +31,17 @@ public record Group(
     List<String> sshOptions,
     @Nullable String listen,
     @Nullable Devices devices,
+    @Nullable Dashboard dashboard,
     @Nullable String jvmOptions,
     @Nullable ObjectNode settings,
     List<Instance> instances) {
   public static final int INSTANCES_MAX = 15;
+
+  /// The Terraform variable with the networks that the firewall admits to the dashboard.
+  static final String DASHBOARD_FROM = "dashboard_from";
+
   private static final List<String> OF_THE_MANAGER =
-      List.of("node", "cluster", "data", "store", "admin");
+      List.of("node", "cluster", "data", "store", "admin.bind", "admin.tls", "admin.password");
 
   /// Where the machines come from.
   public enum Provider {
@@ -97,6 +103,14 @@ public record Group(
     BOTH
   }
 
+  /// Where the dashboard and the API listen.
+  public enum Dashboard {
+    @JsonProperty("loopback")
+    LOOPBACK,
+    @JsonProperty("https")
+    HTTPS
+  }
+
   public Group {
     require(provider != null, "provider is missing; choose local, ssh, scaleway or terraform");
     require(
@@ -126,6 +140,14 @@ public record Group(
             || devices == Devices.PLAIN
             || (provider != Provider.LOCAL && image == null),
         "the manager sets up TLS only for Relais on other machines, so devices must be plain");
+    if (dashboard == Dashboard.HTTPS) {
+      require(
+          provider != Provider.LOCAL && image == null,
+          "the manager opens the dashboard only for Relais on other machines, so dashboard must be loopback");
+      require(
+          provider != Provider.SCALEWAY || hasDashboardNetworks(terraform),
+          "name the networks that may reach the dashboard, like --dashboard-from 203.0.113.0/24, or with terraform.variables.dashboard_from in the group's file");
+    }
     requireSettings(settings);
     sshOptions = sshOptions == null ? List.of() : List.copyOf(sshOptions);
     instances = instances == null ? List.of() : List.copyOf(instances);
@@ -142,6 +164,24 @@ public record Group(
               + " is limited to one instance");
     }
     requireDistinct(provider, instances);
+  }
+
+  private static boolean hasDashboardNetworks(@Nullable Terraform terraform) {
+    return terraform != null
+        && terraform.variables() != null
+        && !terraform.variables().path(DASHBOARD_FROM).isEmpty();
+  }
+
+  /// Whether opening the dashboard needs the networks for a firewall rule.
+  public boolean lacksDashboardNetworks() {
+    return provider == Provider.SCALEWAY && !hasDashboardNetworks(terraform);
+  }
+
+  /// The address of an instance's dashboard on the network; null if it listens on loopback.
+  public @Nullable String dashboardUrl(Instance instance) {
+    return dashboard == Dashboard.HTTPS && !instance.address().isEmpty()
+        ? instance.httpsUrl()
+        : null;
   }
 
   public static Software usualSoftware(Provider provider, @Nullable String image) {
@@ -204,11 +244,22 @@ public record Group(
   }
 
   static void requireSettings(@Nullable ObjectNode settings) {
-    OF_THE_MANAGER.forEach(
-        key ->
-            require(
-                settings == null || !settings.has(key),
-                "the manager sets '" + key + "', so it is not allowed in settings"));
+    if (settings == null) {
+      return;
+    }
+    require(
+        !settings.has("admin") || settings.path("admin").isObject(),
+        "settings.admin must be a section, like admin: {hsts: 30d}");
+    for (String key : OF_THE_MANAGER) {
+      require(
+          !settings.has(key) && settings.at("/" + key.replace('.', '/')).isMissingNode(),
+          "the manager sets '%s', so it is not allowed in settings%s"
+              .formatted(
+                  key,
+                  key.matches("admin.(bind|tls)")
+                      ? ". To open the dashboard to the network, set dashboard: https"
+                      : ""));
+    }
   }
 
   /// A group of processes on this machine.
@@ -231,6 +282,7 @@ public record Group(
         usualDevices(provider, image),
         null,
         null,
+        null,
         List.of());
   }
 
@@ -245,6 +297,7 @@ public record Group(
         sshOptions,
         listen,
         devices,
+        dashboard,
         jvmOptions,
         settings,
         instances);
@@ -261,9 +314,37 @@ public record Group(
         sshOptions,
         listen,
         devices,
+        dashboard,
         jvmOptions,
         settings,
         all);
+  }
+
+  /// @param networks that a cloud's firewall admits to the dashboard; empty: as before
+  public Group withDashboard(Dashboard access, List<String> networks) {
+    Group admitting = this;
+    if (!networks.isEmpty()) {
+      require(
+          provider.isCloud() && access == Dashboard.HTTPS,
+          "--dashboard-from needs --dashboard https and a group in a cloud. On your own hosts, use their firewall");
+      ObjectNode variable = GroupFiles.YAML.createObjectNode();
+      networks.stream().map(Exposure::network).forEach(variable.putArray(DASHBOARD_FROM)::add);
+      admitting = withVariables(variable);
+    }
+    return new Group(
+        provider,
+        admitting.terraform,
+        software,
+        image,
+        packageId,
+        dockerVersion,
+        sshOptions,
+        listen,
+        devices,
+        access == Dashboard.LOOPBACK ? null : access,
+        jvmOptions,
+        settings,
+        instances);
   }
 
   Group without(String name) {
@@ -285,6 +366,7 @@ public record Group(
         sshOptions,
         listen,
         devices,
+        dashboard,
         jvmOptions,
         settings,
         instances);

@@ -35,6 +35,10 @@ public record GroupStatus(
       String state = one.host instanceof MissingHost ? "not-installed" : "unreachable";
       String version = null;
       String problem = null;
+      String dashboard =
+          one.host instanceof LocalHost
+              ? "http://127.0.0.1:" + one.instance.ports().dashboard()
+              : null;
       JsonNode node = MissingNode.getInstance();
       try {
         // The API comes first, because it needs no sudo.
@@ -46,6 +50,7 @@ public record GroupStatus(
           version = seen.packageId().isEmpty() ? null : PackageCache.version(seen.packageId());
         } else {
           state = health.equals(Installation.READY) ? "running" : health;
+          dashboard = one.hasHttps() ? one.instance.httpsUrl() : dashboard;
           node = one.nodes().getOrDefault(one.name(), node);
         }
       } catch (IOException e) {
@@ -65,7 +70,7 @@ public record GroupStatus(
               .orElse(version),
           node.path("role").asString(null),
           group.mqtt(instance),
-          one.host instanceof LocalHost ? "http://127.0.0.1:" + instance.ports().dashboard() : null,
+          dashboard,
           one.isRelais ? Integer.valueOf(node.path("connections").asInt(0)) : null,
           problem);
     }

@@ -3,11 +3,8 @@ package io.relais.manager;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.api.ApiClient;
-import io.relais.api.Json;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /// An instance on its host. It calls the functions of `instance.sh` there, and the API of the node.
@@ -34,7 +30,6 @@ final class Installation implements AutoCloseable {
   static final String READY = "up";
 
   static final String SILENT = "";
-  private static final int ANSWER_MILLIS = 5_000;
 
   final Instance instance;
   final Host host;
@@ -49,6 +44,10 @@ final class Installation implements AutoCloseable {
   private final ManagerEnvironment surroundings;
   private final Consumer<String> log;
   private volatile Survey seen = Survey.UNCLAIMED;
+
+  /// The CA that the node's API was last reached with; null: it was reached without TLS.
+  private volatile @Nullable String apiAuthority;
+
   private @Nullable ApiClient api;
   private @Nullable URI apiUrl;
   private long trustedUntilNanos;
@@ -168,8 +167,17 @@ final class Installation implements AutoCloseable {
             .formatted(name(), what, ask("last_words").indent(2).stripTrailing()));
   }
 
+  /// Whether the last successful [#health] request used HTTPS.
+  boolean hasHttps() {
+    return apiAuthority != null;
+  }
+
   URI dashboard() throws IOException {
-    return URI.create("http://127.0.0.1:" + host.reach(instance.ports().dashboard()));
+    return dashboard(host.reach(instance.ports().dashboard()), apiAuthority);
+  }
+
+  private static URI dashboard(int nearPort, @Nullable String authority) {
+    return URI.create((authority == null ? "http" : "https") + "://127.0.0.1:" + nearPort);
   }
 
   /// [#READY], [#SILENT], or a state like `draining`.
@@ -182,22 +190,36 @@ final class Installation implements AutoCloseable {
           ? READY
           : SILENT;
     }
-    var request =
-        (HttpURLConnection)
-            dashboard().resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
-    request.setConnectTimeout(ANSWER_MILLIS);
-    request.setReadTimeout(ANSWER_MILLIS);
-    try (InputStream body =
-        request.getResponseCode() < 400 ? request.getInputStream() : request.getErrorStream()) {
-      JsonNode answer = Json.MAPPER.readTree(body == null ? new byte[0] : body.readNBytes(4_096));
+    int nearPort = host.reach(instance.ports().dashboard());
+    try {
+      JsonNode answer = requestHealth(nearPort);
       String status = answer.path("status").asString("");
       return answer.path("node").asString("").equals(name())
               && status.matches("[a-z-]+")
               && ownsPort()
           ? status
           : SILENT;
-    } catch (IOException | JacksonException notThisNode) {
+    } catch (IOException notThisNode) {
       return SILENT;
+    }
+  }
+
+  /// During a rollout or a rollback, the group's file does not tell whether a node uses TLS. Plain
+  /// HTTP comes first, because a TLS port rejects it at once, while a plain port would keep waiting
+  /// for the end of a TLS handshake.
+  private JsonNode requestHealth(int nearPort) throws IOException {
+    try {
+      JsonNode answer = Probes.health(dashboard(nearPort, null), null);
+      apiAuthority = null;
+      return answer;
+    } catch (IOException e) {
+      String authority = secrets.existingDevicesAuthority();
+      if (authority == null || e instanceof SocketTimeoutException) {
+        throw e;
+      }
+      JsonNode answer = Probes.health(dashboard(nearPort, authority), authority);
+      apiAuthority = authority;
+      return answer;
     }
   }
 
@@ -228,10 +250,16 @@ final class Installation implements AutoCloseable {
     URI url = dashboard();
     if (api == null || !url.equals(apiUrl)) {
       closeApi();
-      api = new ApiClient(url);
+      api = newApiClient();
       apiUrl = url;
     }
     return api.withToken(Objects.requireNonNullElse(secrets.apiKey(), "none"));
+  }
+
+  /// Without credentials. Call [#health] first, which finds out whether the node uses TLS.
+  ApiClient newApiClient() throws IOException {
+    String authority = apiAuthority;
+    return new ApiClient(dashboard(), authority == null ? null : Probes.trust(authority));
   }
 
   /// The nodes as this one sees them, by name. As JSON, because a newer version may have more

@@ -106,6 +106,10 @@ public record Instance(
     return address.isEmpty() ? "" : joined(address, ports.mqtt);
   }
 
+  String httpsUrl() {
+    return "https://" + joined(address, ports.dashboard);
+  }
+
   String peer() {
     return joined(peerHost(), ports.cluster);
   }

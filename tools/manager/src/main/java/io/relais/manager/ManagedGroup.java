@@ -39,7 +39,8 @@ public final class ManagedGroup implements AutoCloseable {
   private final Secrets secrets;
   private final Map<Instance, Installation> installations = new ConcurrentHashMap<>();
   private @Nullable Group group;
-  private @Nullable Group beforeAdd;
+  private @Nullable Group saved; // the group's file; `group` can have edits that are not in it yet
+  private Runnable onSave = () -> {};
   private @Nullable Closeable lock;
   private boolean isDraft; // the group exists only for a dry run
 
@@ -66,6 +67,7 @@ public final class ManagedGroup implements AutoCloseable {
       var _ = group(); // fails if there is none
       lock = files.lock();
       group = files.read();
+      saved = group;
     }
     if (!group().provider().isCloud() && Cloud.wasUsed(files, group())) {
       throw new IOException(
@@ -75,10 +77,12 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   private void save(Group changed) throws IOException {
-    if (!options.isDry && !changed.equals(group)) {
+    if (!options.isDry && !changed.equals(saved)) {
       files.write(changed);
+      onSave.run();
     }
     group = changed;
+    saved = changed;
   }
 
   // ---- what is wanted
@@ -113,11 +117,22 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// Adds instances to the file. [#apply] installs them.
+  /// Adds instances, which [#apply] installs. It writes them to the file only after it has checked
+  /// their hosts, so that a mistyped host leaves nothing behind.
   public void add(int count, List<String> hosts) throws IOException {
     lock();
-    beforeAdd = group();
-    save(new NewInstances(files, steps).addTo(group(), count, hosts));
+    group = new NewInstances(files, steps).addTo(group(), count, hosts);
+  }
+
+  /// Opens or closes the dashboard with the next [#apply], see [Group#withDashboard].
+  public void setDashboard(Group.Dashboard access, List<String> networks) throws IOException {
+    lock();
+    group = group().withDashboard(access, networks);
+  }
+
+  /// Runs an action whenever the group's file has been written.
+  public void onSave(Runnable action) {
+    onSave = action;
   }
 
   /// Sets variables of Terraform in the file. The others stay.
@@ -133,7 +148,7 @@ public final class ManagedGroup implements AutoCloseable {
     lock();
     Optional<Ready> ready = prepare(group().image() == null ? group().packageId() : null);
     if (ready.isPresent()) {
-      save(group().withPackage(ready.get().packageId()));
+      group = group().withPackage(ready.get().packageId());
       deploy(ready.get().fleet());
     }
   }
@@ -153,11 +168,11 @@ public final class ManagedGroup implements AutoCloseable {
       return;
     }
     String before = files.installed().orElse(group()).packageId();
-    save(group().withPackage(ready.get().packageId()));
+    group = group().withPackage(ready.get().packageId());
     try {
       deploy(ready.get().fleet());
     } catch (IOException | ApiFailure e) {
-      if (before != null) {
+      if (before != null && group().equals(saved)) {
         save(group().withPackage(before));
       }
       throw e;
@@ -192,12 +207,8 @@ public final class ManagedGroup implements AutoCloseable {
           "check the package and the settings",
           () -> notes.addAll(check.run(packageId, cloud.planned())));
     }
-    try {
-      cloud.approve(notes);
-    } catch (PlanDeclinedException e) {
-      save(Objects.requireNonNullElse(beforeAdd, group()));
-      throw e;
-    }
+    cloud.approve(notes);
+    save(group());
     save(cloud.apply());
     if (options.isDry && left.size() < group().instances().size()) {
       return Optional.empty();
@@ -245,6 +256,7 @@ public final class ManagedGroup implements AutoCloseable {
   private void deploy(Fleet fleet) throws IOException {
     var deployment = new Deployment(group(), fleet, steps, packages(), secrets);
     deployment.check();
+    save(group());
     if (group().software() == Group.Software.DOCKER) {
       steps.each(fleet.all, this::ensureDocker);
     }

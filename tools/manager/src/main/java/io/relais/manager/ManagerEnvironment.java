@@ -1,6 +1,7 @@
 package io.relais.manager;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,9 @@ interface ManagerEnvironment {
 
   /// See [Probes#connect].
   boolean connect(String address, int port, @Nullable String authority) throws IOException;
+
+  /// Fails unless a node responds at this HTTPS address.
+  void connectToDashboard(URI url, String authority) throws IOException;
 
   Map<String, String> environment();
 
@@ -56,6 +60,11 @@ interface ManagerEnvironment {
     public boolean connect(String address, int port, @Nullable String authority)
         throws IOException {
       return Probes.connect(address, port, authority);
+    }
+
+    @Override
+    public void connectToDashboard(URI url, String authority) throws IOException {
+      var _ = Probes.health(url, authority);
     }
 
     @Override

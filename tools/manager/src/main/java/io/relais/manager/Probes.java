@@ -5,8 +5,12 @@ import io.relais.api.ApiFailure;
 import io.relais.api.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -23,10 +27,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// Tests that a group does its job.
 final class Probes {
@@ -35,6 +42,7 @@ final class Probes {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int ANSWER_MILLIS = 10_000;
+  private static final int HEALTH_MILLIS = 5_000;
   private static final int TRAVEL_MILLIS = 100;
   private static final int CONNACK = 0x20;
 
@@ -144,7 +152,37 @@ final class Probes {
     }
   }
 
+  /// Requests `/health/ready`, which needs no credentials.
+  ///
+  /// @param authority the certificate to trust for HTTPS, as PEM
+  static JsonNode health(URI dashboard, @Nullable String authority) throws IOException {
+    var request =
+        (HttpURLConnection)
+            dashboard.resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
+    if (authority != null && request instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(trust(authority).getSocketFactory());
+      secure.setRequestProperty("Connection", "close"); // no other request has this factory
+    }
+    request.setConnectTimeout(HEALTH_MILLIS);
+    request.setReadTimeout(HEALTH_MILLIS);
+    try (InputStream body =
+        request.getResponseCode() < 400 ? request.getInputStream() : request.getErrorStream()) {
+      return Json.MAPPER.readTree(body == null ? new byte[0] : body.readNBytes(4_096));
+    } catch (JacksonException e) {
+      throw new IOException("the response is not from Relais", e);
+    }
+  }
+
   private static Socket trusting(String authority) throws IOException {
+    var socket = (SSLSocket) trust(authority).getSocketFactory().createSocket();
+    var parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    return socket;
+  }
+
+  /// @param authority the only certificate to trust, as PEM
+  static SSLContext trust(String authority) throws IOException {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -157,11 +195,7 @@ final class Probes {
       trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, trust.getTrustManagers(), null);
-      var socket = (SSLSocket) context.getSocketFactory().createSocket();
-      var parameters = socket.getSSLParameters();
-      parameters.setEndpointIdentificationAlgorithm("HTTPS");
-      socket.setSSLParameters(parameters);
-      return socket;
+      return context;
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "the certificate authority for devices is damaged; restore it from a backup", e);

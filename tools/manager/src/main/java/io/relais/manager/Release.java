@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -30,7 +31,13 @@ record Release(
     }
     yaml.put("data", at.data);
     yaml.putObject("node").put("id", instance.name());
-    yaml.putObject("admin").put("bind", "127.0.0.1:" + ports.dashboard());
+    boolean opensDashboard = group.dashboard() == Group.Dashboard.HTTPS;
+    JsonNode adminSettings = yaml.path("admin");
+    // The survey reads the port from the first line of this section.
+    ObjectNode admin =
+        yaml.putObject("admin")
+            .put("bind", (opensDashboard ? "0.0.0.0:" : "127.0.0.1:") + ports.dashboard());
+    adminSettings.forEachEntry(admin::set);
     List<Integer> used = new ArrayList<>(List.of(ports.dashboard()));
     boolean hasOwnListeners = group.hasOwnListeners(instance);
     List<ObjectNode> encrypted = new ArrayList<>();
@@ -85,6 +92,14 @@ record Release(
           .put("key", folder + "/server.key");
       CertificateAuthority.Issued own = secrets.serverCertificate(instance.address());
       files.putAll(Map.of("server.crt", own.certificatePem(), "server.key", own.keyPem()));
+    }
+    if (opensDashboard) {
+      admin
+          .putObject("tls")
+          .put("certificate", folder + "/dashboard.crt")
+          .put("key", folder + "/dashboard.key");
+      CertificateAuthority.Issued own = secrets.dashboardCertificate(instance.address());
+      files.putAll(Map.of("dashboard.crt", own.certificatePem(), "dashboard.key", own.keyPem()));
     }
     if (clustered) {
       addCluster(yaml.withObjectProperty("cluster"), group, folder);

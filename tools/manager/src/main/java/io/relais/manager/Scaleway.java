@@ -44,6 +44,33 @@ public final class Scaleway {
     }
   }
 
+  /// Adds the firewall rule for the dashboard to a copy of the module from before 1.3.
+  static void requireDashboardRule(Path module) throws IOException {
+    String text = Files.readString(module);
+    if (text.contains("var." + Group.DASHBOARD_FROM)) {
+      return;
+    }
+    String rules = "inbound = concat(\n";
+    if (!text.contains(rules)) {
+      throw new IOException(
+          "The firewall rules in %s were edited, so add a variable %s with a rule for port 18083 yourself"
+              .formatted(module, Group.DASHBOARD_FROM));
+    }
+    PrivateFile.replace(
+        module,
+        text.replace(
+                rules,
+                rules
+                    + "    [for network in var.dashboard_from : { port = 18083, network = network }],\n")
+            + """
+
+            variable "dashboard_from" {
+              type    = list(string)
+              default = []
+            }
+            """);
+  }
+
   /// Terraform keeps the provider of its lock file, unless it is told to upgrade.
   static boolean hasOldProvider(Path folder) throws IOException {
     Path lock = folder.resolve(".terraform.lock.hcl");

@@ -134,13 +134,28 @@ final class Secrets {
     return kept == null ? newAuthority(FOR_DEVICES) : kept;
   }
 
+  /// The certificate of the devices' CA; null if the group has never needed that CA.
+  @Nullable String existingDevicesAuthority() throws IOException {
+    return read(FOR_DEVICES + ".crt");
+  }
+
   /// What a node shows to devices.
-  synchronized CertificateAuthority.Issued serverCertificate(String address) throws IOException {
+  CertificateAuthority.Issued serverCertificate(String address) throws IOException {
+    return issueForDevices("server-", List.of(address));
+  }
+
+  /// Also valid at the near end of an SSH tunnel.
+  CertificateAuthority.Issued dashboardCertificate(String address) throws IOException {
+    return issueForDevices("dashboard-", List.of(address, "127.0.0.1", "localhost"));
+  }
+
+  private synchronized CertificateAuthority.Issued issueForDevices(
+      String prefix, List<String> hosts) throws IOException {
     CertificateAuthority.Issued authority = devicesAuthority();
     return issueOnce(
-        "server-" + PackageCache.hash(address + authority.certificatePem()),
+        prefix + PackageCache.hash(hosts.getFirst() + authority.certificatePem()),
         authority,
-        by -> by.issueServer(List.of(address)));
+        by -> by.issueServer(hosts));
   }
 
   private CertificateAuthority.Issued issueOnce(

@@ -1,11 +1,22 @@
 package io.relais.manager;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +29,9 @@ import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /// A machine that does in memory what the functions of `instance.sh` do. The API of its node
@@ -77,6 +91,7 @@ final class FakeHost implements Host {
 
   private final FakeNodes nodes;
   private final HttpServer api;
+  private @Nullable HttpsServer secureApi;
   private final Map<String, Folder> releases = new HashMap<>();
   private String owner = "";
   private String current = "";
@@ -322,7 +337,48 @@ final class FakeHost implements Host {
   @Override
   public int reach(int port) throws IOException {
     requireReachable();
-    return api.getAddress().getPort();
+    synchronized (nodes) {
+      return (hasHttps() ? secureApi() : api).getAddress().getPort();
+    }
+  }
+
+  boolean hasHttps() {
+    return file("relais.yaml").contains("dashboard.crt");
+  }
+
+  /// Has the certificate that the manager has written.
+  private HttpsServer secureApi() throws IOException {
+    if (secureApi == null) {
+      secureApi = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      secureApi.setHttpsConfigurator(new HttpsConfigurator(tlsContext()));
+      secureApi.createContext("/", exchange -> nodes.answer(this, exchange));
+      secureApi.start();
+    }
+    return secureApi;
+  }
+
+  private SSLContext tlsContext() throws IOException {
+    try {
+      byte[] key = Base64.getMimeDecoder().decode(file("dashboard.key").replaceAll("--.*", ""));
+      KeyStore store = KeyStore.getInstance("JKS");
+      store.load(null, null);
+      store.setKeyEntry(
+          "dashboard",
+          KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key)),
+          new char[0],
+          new Certificate[] {
+            CertificateFactory.getInstance("X.509")
+                .generateCertificate(
+                    new ByteArrayInputStream(file("dashboard.crt").getBytes(US_ASCII)))
+          });
+      var keys = KeyManagerFactory.getInstance("SunX509");
+      keys.init(store, new char[0]);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys.getKeyManagers(), null, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
   }
 
   @Override
@@ -335,5 +391,8 @@ final class FakeHost implements Host {
 
   void dispose() {
     api.stop(0);
+    if (secureApi != null) {
+      secureApi.stop(0);
+    }
   }
 }

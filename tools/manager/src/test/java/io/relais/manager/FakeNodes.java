@@ -113,7 +113,9 @@ final class FakeNodes {
         Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Authorization"), "")
             .replace("Bearer ", "");
     String state = state(host);
-    if (state.equals("gone")) {
+    if (state.equals("gone") && call.equals("GET /health/ready")) {
+      send(exchange, 503, Map.of()); // without a response, the manager would try TLS on this port
+    } else if (state.equals("gone")) {
       exchange.close();
     } else if (call.equals("GET /health/ready")) {
       boolean isReady = state.equals("ready");

@@ -2,6 +2,7 @@ package io.relais.manager;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,14 @@ final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
       }
     }
     throw new IOException("Connection refused");
+  }
+
+  @Override
+  public void connectToDashboard(URI url, String authority) throws IOException {
+    FakeHost host = host(url.getHost());
+    if (!host.isRunning() || host.hasFirewall || !host.hasHttps()) {
+      throw new IOException("Connection refused");
+    }
   }
 
   @Override

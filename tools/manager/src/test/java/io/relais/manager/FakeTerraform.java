@@ -128,6 +128,9 @@ final class FakeTerraform implements TerraformProgram.Launcher {
         .optional("client_ports")
         .orElse(Json.MAPPER.readTree("[1883, 8883, 8083, 8084]"))
         .forEach(port -> rules.add(rule.deepCopy().put("ip_range", "0.0.0.0/0").set("port", port)));
+    module
+        .path("dashboard_from")
+        .forEach(from -> rules.add(rule.deepCopy().put("port", 18083).set("ip_range", from)));
   }
 
   private static String address(String name) {

@@ -9,7 +9,6 @@ import io.relais.testkit.MqttSocket;
 import io.relais.testkit.Packages;
 import io.relais.testkit.UsualPorts;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -98,8 +97,8 @@ class ScreensTest {
     }
   }
 
-  private static void signIn(String screen) throws IOException {
-    try (var api = new ApiClient(URI.create(Shell.find("(http://\\S+)", screen)))) {
+  private void signIn(String screen) throws IOException {
+    try (ApiClient api = shell.api(Shell.find("(https?://127\\S+)", screen))) {
       api.signIn("admin", Shell.find("\n  ([0-9a-f]{20})\n", screen));
     }
   }
@@ -133,6 +132,7 @@ class ScreensTest {
       user.answer("clé privée", hosts.key());
       user.choose("Relais comme service");
       user.answer("Quels hôtes", "ann@" + host);
+      user.choose("Le réseau, en HTTPS");
       user.shows("Mot de passe de sudo");
       user.press("Escape");
       user.shows("needs a password", "Corrigez la cause");
@@ -146,6 +146,7 @@ class ScreensTest {
       user.press("Enter");
       user.choose("Exécuter ce plan");
       user.shows("fait   lyon-1: démarrer", "fait   envoyer un message de test", "Terminé.");
+      user.shows("https://" + host + ":18083");
       user.choose("Ouvrir le tableau de bord");
       String dashboard = user.shows("tunnel SSH");
       user.choose("Continuer");

@@ -4,7 +4,9 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.relais.api.ApiClient;
 import io.relais.api.Json;
+import io.relais.formats.tls.ClientTls;
 import io.relais.systemtests.WarmProgram;
 import io.relais.testkit.Commands;
 import io.relais.testkit.Link;
@@ -15,6 +17,7 @@ import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,6 +116,13 @@ final class Shell implements AutoCloseable {
   void edit(UnaryOperator<String> change) throws IOException {
     Path file = state.resolve("lyon.yaml");
     Files.writeString(file, change.apply(Files.readString(file)));
+  }
+
+  /// For HTTPS, trusts only the CA of the group's devices.
+  ApiClient api(String url) throws IOException {
+    var tls = new ClientTls(state.resolve("lyon.d/devices-authority.crt"), null, null);
+    return new ApiClient(
+        URI.create(url), url.startsWith("https") ? tls.context(tls.trust()) : null);
   }
 
   static String find(String pattern, String text) {

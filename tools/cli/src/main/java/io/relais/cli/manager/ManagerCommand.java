@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -122,7 +123,7 @@ public final class ManagerCommand implements Callable<Integer> {
         options,
         group -> {
           resume = null;
-          wanted.create(group);
+          wanted.create(group, !options.group.yes);
           Group made = group.group();
           print(
               (options.dryRun ? "Would write " : "Wrote ")
@@ -157,11 +158,16 @@ public final class ManagerCommand implements Callable<Integer> {
               description =
                   "An archive or image from 'relais package'. Default: the group's package, otherwise"
                       + " this program.")
-          @Nullable Path file)
+          @Nullable Path file,
+      @Mixin DashboardOptions dashboard)
       throws IOException {
     change(
         options,
         group -> {
+          List<String> networks = dashboard.networksFor(group.group(), !options.group.yes);
+          if (dashboard.access != null) {
+            group.setDashboard(dashboard.access, networks);
+          }
           if (file == null) {
             group.apply();
           } else {
@@ -193,14 +199,9 @@ public final class ManagerCommand implements Callable<Integer> {
         options,
         group -> {
           group.add(machines.count(), machines.hosts);
-          List<String> again = resume;
-          resume = options.command("apply");
-          try {
-            group.apply();
-          } catch (PlanDeclinedException e) { // the file does not have the new instances
-            resume = again;
-            throw e;
-          }
+          List<String> apply = options.command("apply");
+          group.onSave(() -> resume = apply); // adding again would create even more instances
+          group.apply();
           summarize(group, options);
         });
   }
@@ -417,6 +418,9 @@ public final class ManagerCommand implements Callable<Integer> {
                   + "\nThe initial admin password is in "
                   + option.files().firstPassword()
               : EMQX_SIGN_IN);
+      if (url.getScheme().equals("https")) {
+        describeDashboard(group.group(), option.files());
+      }
       if (!Browser.opens(url)) {
         print(
             "Cannot start a browser with "
@@ -570,6 +574,7 @@ public final class ManagerCommand implements Callable<Integer> {
     show(group, options);
     if (!options.dryRun) {
       nameAuthority(group.group(), options.group.files());
+      describeDashboard(group.group(), options.group.files());
     }
     String password = options.dryRun ? null : group.firstPasswordOnce();
     if (password == null) {
@@ -577,7 +582,9 @@ public final class ManagerCommand implements Callable<Integer> {
     }
     GroupFiles files = options.group.files();
     String dashboard =
-        "\nDashboard: %s manager open --group %s\n".formatted(program(), files.name());
+        group.group().dashboard() == Group.Dashboard.HTTPS
+            ? ""
+            : "\nDashboard: %s manager open --group %s\n".formatted(program(), files.name());
     String asAdmin =
         " as admin with this password: %s\nIt is not shown again, but it is in %s"
             .formatted(password, files.firstPassword());
@@ -597,6 +604,15 @@ public final class ManagerCommand implements Callable<Integer> {
   private void nameAuthority(Group group, GroupFiles files) {
     if (group.instances().stream().anyMatch(group::hasTls)) {
       print("For TLS, devices must trust " + files.devicesAuthority());
+    }
+  }
+
+  private void describeDashboard(Group group, GroupFiles files) {
+    List<String> urls =
+        group.instances().stream().map(group::dashboardUrl).filter(Objects::nonNull).toList();
+    if (!urls.isEmpty()) {
+      print("\nDashboard on the network: " + String.join(", ", urls));
+      print("Browsers, and 'relais ctl --cafile', must trust " + files.devicesAuthority());
     }
   }
 

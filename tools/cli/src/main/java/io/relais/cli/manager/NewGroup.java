@@ -87,13 +87,15 @@ final class NewGroup {
       description = "How devices connect. Default: both for Relais in a cloud, otherwise plain.")
   Group.@Nullable Devices devices;
 
+  @Mixin DashboardOptions dashboard = new DashboardOptions();
+
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
       description = "Read the whole group definition from this file.")
   @Nullable Path file;
 
-  void create(ManagedGroup managed) throws IOException {
+  void create(ManagedGroup managed, boolean mayAsk) throws IOException {
     List<String> ssh = new ArrayList<>();
     if (identity != null) {
       if (!Files.isRegularFile(identity)) {
@@ -115,7 +117,12 @@ final class NewGroup {
             devices(),
             null,
             null,
+            null,
             List.of());
+    List<String> networks = dashboard.networksFor(group, mayAsk);
+    if (dashboard.access != null) {
+      group = group.withDashboard(dashboard.access, networks);
+    }
     if (file == null) {
       managed.create(group, machines.count(), machines.hosts);
     } else if (group.equals(Group.local(List.of())) && machines.instances == null) {

@@ -60,8 +60,50 @@ record Form(Dialogs dialogs, String title) {
   record Answers(GroupFiles files, Group group, Machines machines) {}
 
   Answers all(Home home) throws IOException {
+    return step(() -> name(home), files -> group(group -> finish(files, group)));
+  }
+
+  private Answers finish(GroupFiles files, Group group) throws IOException {
+    if (group.provider() == Group.Provider.LOCAL || group.image() != null) {
+      return new Answers(files, group, machines(group));
+    }
     return step(
-        () -> name(home), files -> group(group -> new Answers(files, group, machines(group))));
+        () -> machines(group),
+        machines -> {
+          DashboardAccess chosen = dashboardAccess(group);
+          return new Answers(files, group.withDashboard(chosen.access, chosen.networks), machines);
+        });
+  }
+
+  /// The arguments of [Group#withDashboard].
+  record DashboardAccess(Group.Dashboard access, List<String> networks) {}
+
+  DashboardAccess dashboardAccess(Group group) throws IOException {
+    return step(
+        () -> choose(Text.ASK_DASHBOARD, Text.DASHBOARD_TUNNEL, Text.DASHBOARD_HTTPS),
+        chosen ->
+            chosen == Text.DASHBOARD_TUNNEL
+                ? new DashboardAccess(Group.Dashboard.LOOPBACK, List.of())
+                : new DashboardAccess(Group.Dashboard.HTTPS, networks(group)));
+  }
+
+  private List<String> networks(Group group) throws IOException {
+    if (group.provider() != Group.Provider.SCALEWAY) {
+      return List.of();
+    }
+    return words(
+        dialogs.ask(
+            title,
+            Text.ASK_NETWORKS,
+            "",
+            typed -> {
+              try {
+                var _ = group.withDashboard(Group.Dashboard.HTTPS, words(typed));
+                return null;
+              } catch (InvalidInputException _) {
+                return dialogs.say(Text.WRONG_NETWORKS);
+              }
+            }));
   }
 
   private GroupFiles name(Home home) throws IOException {
@@ -182,6 +224,7 @@ record Form(Dialogs dialogs, String title) {
         key == null ? List.of() : List.of("-i", key.toString()),
         null,
         Group.usualDevices(provider, IMAGES.get(what)),
+        null,
         null,
         null,
         List.of());

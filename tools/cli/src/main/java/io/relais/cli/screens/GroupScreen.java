@@ -55,6 +55,7 @@ final class GroupScreen {
   private volatile @Nullable Watch watch;
   private volatile String unfinished = "";
   private boolean isRelais = true; // other brokers can neither grow nor take a package
+  private boolean isLocal;
 
   GroupScreen(Tty tty, Dialogs dialogs, GroupFiles files, ManagedGroup.Options options) {
     this.tty = tty;
@@ -75,6 +76,7 @@ final class GroupScreen {
     boolean stays = true;
     while (stays && files.exists()) {
       isRelais = status().problem() != null || files.read().image() == null;
+      isLocal = status().provider() == Group.Provider.LOCAL;
       stays = dialogs.menu(this::list);
     }
     stopWatching(Duration.ZERO);
@@ -96,6 +98,9 @@ final class GroupScreen {
       choices.add(dialogs.choice(Text.INSTALL, this::install));
       if (isRelais) {
         choices.add(dialogs.choice(Text.UPGRADE, this::upgrade));
+      }
+      if (isRelais && !isLocal) {
+        choices.add(dialogs.choice(Text.DASHBOARD_ACCESS, this::setDashboardAccess));
       }
       choices.add(dialogs.choice(Text.DESTROY, this::destroy));
     }
@@ -236,6 +241,7 @@ final class GroupScreen {
     if (instance.host() != null) {
       text.addAll(dialogs.rows(Text.TUNNEL));
     }
+    text.addAll(networkAddress(instance));
     text.addAll(dialogs.rows(Text.SIGN_IN, firstPassword()));
     if (instance.host() != null) {
       Group group = files.read();
@@ -245,6 +251,11 @@ final class GroupScreen {
       }
     }
     dialogs.choose(title, text, List.of(Text.CONTINUE));
+  }
+
+  private List<Row> networkAddress(Instance instance) throws IOException {
+    String url = files.read().dashboardUrl(instance);
+    return url == null ? List.of() : dialogs.rows(Text.ON_NETWORK, url, files.devicesAuthority());
   }
 
   private void logs(String name) throws IOException {
@@ -293,6 +304,17 @@ final class GroupScreen {
               == before.instances().size()) { // once, not at each attempt
             group.add(more.count(), more.hosts());
           }
+          apply(group, remedies);
+        });
+  }
+
+  private void setDashboardAccess() throws IOException {
+    Form.DashboardAccess chosen =
+        new Form(dialogs, title(files.name(), Text.DASHBOARD_ACCESS)).dashboardAccess(files.read());
+    deploy(
+        Text.DASHBOARD_ACCESS,
+        (group, remedies) -> {
+          group.setDashboard(chosen.access(), chosen.networks());
           apply(group, remedies);
         });
   }
@@ -349,6 +371,7 @@ final class GroupScreen {
     }
     // The file has the new instances by then, so adding again would make even more.
     List<Row> done = job.make(what == Text.ADD ? Text.INSTALL : what);
+    done.addAll(networkAddress(instances().getFirst()));
     if (dialogs.choose(job.title, done, List.of(entrance(), Text.CONTINUE)) != Text.CONTINUE) {
       dashboard(instances().getFirst().name());
     }

@@ -109,6 +109,23 @@ enum Text {
       "¿Qué servidores? Cada uno recibe una instancia. Ejemplo: root@10.0.0.1, admin@mqtt2"),
   NO_HOSTS(
       "Name at least one host.", "Indiquez au moins un hôte.", "Indique al menos un servidor."),
+  ASK_DASHBOARD(
+      "Who should reach the dashboard and the API?",
+      "Qui doit pouvoir joindre le tableau de bord et l'API ?",
+      "¿Quién debe poder acceder al panel y a la API?"),
+  DASHBOARD_TUNNEL(
+      "Only the manager, through SSH",
+      "Seulement le gestionnaire, par SSH",
+      "Solo el gestor, por SSH"),
+  DASHBOARD_HTTPS("The network, with HTTPS", "Le réseau, en HTTPS", "La red, con HTTPS"),
+  ASK_NETWORKS(
+      "Which networks should the firewall admit to the dashboard? Example: 203.0.113.0/24\nFor the whole internet: 0.0.0.0/0",
+      "Quels réseaux le pare-feu doit-il admettre au tableau de bord ? Exemple : 203.0.113.0/24\nPour tout Internet : 0.0.0.0/0",
+      "¿Qué redes debe admitir el cortafuegos al panel? Ejemplo: 203.0.113.0/24\nPara todo Internet: 0.0.0.0/0"),
+  WRONG_NETWORKS(
+      "Name at least one network, and write each like 203.0.113.0/24.",
+      "Indiquez au moins un réseau, sous la forme 203.0.113.0/24.",
+      "Indique al menos una red, con la forma 203.0.113.0/24."),
   ASK_COUNT(
       "How many new instances?\nA Relais cluster needs three in total to survive the loss of one.",
       "Combien de nouvelles instances ?\nIl en faut trois en tout pour qu'un cluster Relais survive à une panne.",
@@ -135,6 +152,7 @@ enum Text {
   UPGRADE("Upgrade the group", "Mettre à jour le groupe", "Actualizar el grupo"),
   DESTROY("Destroy the group", "Détruire le groupe", "Destruir el grupo"),
   DASHBOARD("Open the dashboard", "Ouvrir le tableau de bord", "Abrir el panel"),
+  DASHBOARD_ACCESS("Dashboard access", "Accès au tableau de bord", "Acceso al panel"),
   LOGS("Logs", "Journaux", "Registros"),
   SHELL("Shell", "Shell", "Shell"),
   START("Start", "Démarrer", "Iniciar"),
@@ -164,6 +182,10 @@ enum Text {
       "\nThis address is an SSH tunnel. It works until you quit the manager.",
       "\nCette adresse est un tunnel SSH, ouvert jusqu'à la fermeture du gestionnaire.",
       "\nEsta dirección es un túnel SSH. Funciona hasta que salga del gestor."),
+  ON_NETWORK(
+      "\nOn the network, the dashboard is at %s. Browsers must trust %s",
+      "\nSur le réseau, le tableau de bord est à %s. Les navigateurs doivent faire confiance à %s",
+      "\nEn la red, el panel está en %s. Los navegadores deben confiar en %s"),
   IN_SHELL(
       "This is a shell for %s. Type exit to go back.",
       "Voici un shell pour %s. Tapez exit pour revenir.",

@@ -74,6 +74,12 @@ variable "client_ports" {
   default     = [1883, 8883, 8083, 8084]
 }
 
+variable "dashboard_from" {
+  description = "The networks that can reach the dashboard and the API, on port 18083."
+  type        = list(string)
+  default     = []
+}
+
 locals {
   region = substr(var.zone, 0, 6)
   tags   = ["relais", "group=${var.group}"]
@@ -81,6 +87,7 @@ locals {
   key_tag = "AUTHORIZED_KEY=${join("_", slice(split(" ", trimspace(var.ssh_public_key)), 0, 2))}"
   inbound = concat(
     [for network in var.ssh_from : { port = 22, network = network }],
+    [for network in var.dashboard_from : { port = 18083, network = network }],
     [for pair in setproduct(var.client_ports, var.clients_from) : { port = pair[0], network = pair[1] }],
   )
 }

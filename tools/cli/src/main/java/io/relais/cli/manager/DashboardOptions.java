@@ -1,0 +1,51 @@
+package io.relais.cli.manager;
+
+import io.relais.manager.Group;
+import io.relais.manager.InvalidInputException;
+import java.io.Console;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that open a group's dashboard to the network.
+final class DashboardOptions {
+  @Option(
+      names = "--dashboard",
+      paramLabel = "https|loopback",
+      description =
+          "Open the dashboard and the API to the network with TLS, or close them again. New groups use loopback.")
+  Group.@Nullable Dashboard access;
+
+  @Option(
+      names = "--dashboard-from",
+      split = ",",
+      paramLabel = "NETWORK",
+      description =
+          "In a cloud, the networks that the firewall admits to the dashboard, like 203.0.113.0/24.")
+  List<String> networks = List.of();
+
+  /// Asks for the networks if the group needs them, and there is a terminal.
+  ///
+  /// @return an empty list keeps the networks of the group
+  List<String> networksFor(Group group, boolean mayAsk) {
+    if (access == null && !networks.isEmpty()) {
+      throw new InvalidInputException("--dashboard-from needs --dashboard https");
+    }
+    Console console = Terminal.console();
+    if (!networks.isEmpty()
+        || access != Group.Dashboard.HTTPS
+        || !group.lacksDashboardNetworks()
+        || !mayAsk
+        || console == null) {
+      return networks;
+    }
+    String typed =
+        console.readLine(
+            "Which networks may reach the dashboard (like 203.0.113.0/24, or 0.0.0.0/0 for all)? ");
+    return Stream.of(Objects.requireNonNullElse(typed, "").split("[,\\s]+"))
+        .filter(word -> !word.isEmpty())
+        .toList();
+  }
+}
