@@ -96,7 +96,7 @@ public final class DataDirectory implements AutoCloseable {
           ADDRESSES,
           MEMBERSHIP + "(\\.new)?",
           "recovery(\\.new)?",
-          "before-recovery-.+");
+          "before-(recovery|restore)-.+");
 
   private final Path path;
   private final TableEngine engine;

@@ -118,14 +118,20 @@ final class Cloud {
     return known.has(name);
   }
 
-  /// Plans for a machine for each instance.
+  /// Plans for a machine for each instance, and deletes the machines that a recovery has given up.
   ///
   /// @param leaving an instance whose machine is deleted; null: none
   /// @param force also if Terraform has lost track of that machine
   /// @return the instances whose machines no longer exist, or are tainted
   Set<String> plan(@Nullable String leaving, boolean force) throws IOException {
     names = allNames().stream().filter(name -> !name.equals(leaving)).toList();
-    makePlan(names, false, name -> name.equals(leaving), force);
+    List<String> givenUp =
+        files.lostInstances().stream()
+            .map(Instance::name)
+            .filter(name -> !allNames().contains(name))
+            .toList();
+    makePlan(names, false, name -> name.equals(leaving) || givenUp.contains(name), force);
+    givenUp.forEach(lost::remove);
     return lost;
   }
 

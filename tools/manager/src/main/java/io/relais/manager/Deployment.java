@@ -22,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 final class Deployment {
   private static final Duration READS_FILES_EACH = Duration.ofSeconds(3);
 
+  private final GroupFiles files;
   private final Group group;
   private final Fleet fleet;
   private final Steps steps;
@@ -31,8 +32,15 @@ final class Deployment {
   private final Map<Installation, Release> wanted = new HashMap<>();
 
   /// @param fleet has been surveyed
-  Deployment(Group group, Fleet fleet, Steps steps, PackageCache packages, Secrets secrets)
+  Deployment(
+      GroupFiles files,
+      Group group,
+      Fleet fleet,
+      Steps steps,
+      PackageCache packages,
+      Secrets secrets)
       throws IOException {
+    this.files = files;
     this.group = group;
     this.fleet = fleet;
     this.steps = steps;
@@ -45,7 +53,7 @@ final class Deployment {
     }
   }
 
-  private Release release(Installation of) {
+  Release release(Installation of) {
     return requireNonNull(wanted.get(of));
   }
 
@@ -54,6 +62,10 @@ final class Deployment {
     for (Map.Entry<String, JsonNode> member : fleet.members().entrySet()) {
       checkMember(member.getKey(), member.getValue());
     }
+    checkMachines();
+  }
+
+  void checkMachines() throws IOException {
     steps.each(
         fleet.all.stream().filter(one -> !one.seen().isRunning()).toList(),
         one -> steps.step(one, "check the machine", () -> checkMachine(one)));
@@ -95,9 +107,22 @@ final class Deployment {
     }
   }
 
-  void run(Path backups) throws IOException {
-    steps.each(fleet.all, this::prepare);
-    backUp(backups);
+  /// Installs the package next to the running release.
+  void installPackages() throws IOException {
+    if (group.software() == Group.Software.DOCKER) {
+      steps.each(fleet.all, this::ensureDocker);
+    }
+    steps.each(fleet.all, this::installPackage);
+  }
+
+  void writeConfigurations() throws IOException {
+    steps.each(fleet.all, this::configure);
+  }
+
+  void run() throws IOException {
+    installPackages();
+    writeConfigurations();
+    backUp();
     List<Installation> down = new ArrayList<>();
     Map<Installation, String> outdated = new HashMap<>();
     for (Installation one : fleet.all) {
@@ -157,7 +182,7 @@ final class Deployment {
   }
 
   /// Only before the first node changes, so that further attempts do not push this backup out.
-  private void backUp(Path folder) throws IOException {
+  private void backUp() throws IOException {
     List<Installation> old =
         fleet.all.stream().filter(one -> !one.seen().good().isEmpty()).toList();
     if (group.image() != null || old.isEmpty() || !old.stream().allMatch(this::needsBackup)) {
@@ -165,7 +190,7 @@ final class Deployment {
     }
     if (Fleet.firstUp(old) != null) {
       fleet.ensureKey();
-      fleet.backUp(fleet.anyUp(), folder);
+      new Backups(files, steps, secrets).takeAutomatic(fleet.anyUp());
     } else if (group.provider() != Group.Provider.LOCAL
         && old.stream().allMatch(one -> one.seen().process().equals("stopped"))) {
       throw new IOException(
@@ -175,8 +200,26 @@ final class Deployment {
     }
   }
 
-  /// Everything that can be done while the old release serves clients.
-  private void prepare(Installation one) throws IOException {
+  private void ensureDocker(Installation one) throws IOException {
+    String wanted = Objects.requireNonNullElse(group.dockerVersion(), "");
+    String state = one.ask("docker_state", wanted);
+    Steps.Action install = () -> one.callLong(null, "install_docker", wanted);
+    if (state.endsWith("missing")) {
+      steps.step(one, "install Docker", install);
+      String got = wanted.isEmpty() || steps.isDry ? wanted : one.ask("docker_version");
+      if (!got.endsWith(wanted)) {
+        steps.dialog.tell(
+            "warning: %s got Docker %s, because apt does not offer %s; delete docker-version from %s"
+                .formatted(one.name(), got, wanted, files.file()));
+      }
+    } else if (state.endsWith("held")) {
+      steps.step(one, "allow security updates for Docker", install);
+    } else if (state.endsWith("stopped")) {
+      steps.step(one, "start Docker", install);
+    }
+  }
+
+  private void installPackage(Installation one) throws IOException {
     Release release = release(one);
     if (!one.seen().claimed()) {
       steps.step(one, "create " + one.base, () -> one.call("claim"));
@@ -184,11 +227,14 @@ final class Deployment {
     if (!one.seen().packages().contains(release.packageId())) {
       steps.step(one, "install " + program(), () -> install(one, release.packageId()));
     }
+  }
+
+  private void configure(Installation one) throws IOException {
     if (!isConfigured(one)) {
       steps.step(
           one,
           clustered ? "write configuration and certificate" : "write the configuration",
-          () -> one.configure(release));
+          () -> one.configure(release(one)));
     }
   }
 

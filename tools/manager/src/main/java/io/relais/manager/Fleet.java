@@ -4,16 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.api.ApiClient;
 import io.relais.api.ApiFailure;
-import io.relais.api.BackupRequest;
 import io.relais.api.Credentials;
 import io.relais.api.NewNode;
-import io.relais.api.StoredSecrets;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +31,6 @@ final class Fleet {
   private static final long PROCESS_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long PORT_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final Duration FAILED_START_TIME = Duration.ofSeconds(5);
-  private static final int BACKUPS_MAX = 3;
 
   final List<Installation> all;
   private final Steps steps;
@@ -143,18 +137,18 @@ final class Fleet {
     Installation still = isThere ? null : late.find();
     if (still != null) {
       List<BlockedPort> blocked = blockedPorts();
-      if (!blocked.isEmpty()) {
+      if (blocked.stream().anyMatch(BlockedPort::affectsNewNode)) {
         throw BlockedPort.failure(blocked);
       }
       int port = still.instance.ports().cluster();
+      String advice =
+          blocked.isEmpty()
+              ? "Check that the instances can reach each other on ports %d and %d"
+                  .formatted(port, port + Instance.Ports.LOG_OFFSET)
+              : BlockedPort.failure(blocked).getMessage();
       throw still.failure(
           "is not ready after %d s (--timeout)%s"
-              .formatted(
-                  timeout.toSeconds(),
-                  all.size() == 1
-                      ? ""
-                      : ". Check that the instances can reach each other on ports %d and %d"
-                          .formatted(port, port + Instance.Ports.LOG_OFFSET)));
+              .formatted(timeout.toSeconds(), all.size() == 1 ? "" : ". " + advice));
     }
   }
 
@@ -308,32 +302,6 @@ final class Fleet {
     if (!isDone) {
       throw new IOException(refusal.get());
     }
-  }
-
-  /// Every node has all the data, so one backup is enough.
-  void backUp(Installation from, Path folder) throws IOException {
-    steps.step(
-        "back up the data to " + folder,
-        () -> {
-          StoredSecrets stored = from.api().storedSecrets();
-          boolean needsKey = stored.any() && !stored.keyInBackups();
-          from.api()
-              .download(
-                  needsKey ? "POST" : "GET",
-                  "/api/v1/store/backup",
-                  needsKey ? new BackupRequest(secrets.backupPassphrase()) : null,
-                  Home.createPrivate(folder)
-                      .resolve(
-                          Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-')
-                              + ".zip"));
-          for (Path old :
-              Home.list(folder).reversed().stream()
-                  .filter(file -> file.getFileName().toString().matches("[\\dT-]+Z\\.zip"))
-                  .skip(BACKUPS_MAX)
-                  .toList()) {
-            Files.delete(old);
-          }
-        });
   }
 
   /// Restarts nodes one at a time, followers first. If one fails, it gets its old release back, and

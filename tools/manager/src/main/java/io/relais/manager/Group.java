@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -345,6 +346,14 @@ public record Group(
         jvmOptions,
         settings,
         instances);
+  }
+
+  /// Ignores the ports, which the manager chooses for local instances.
+  boolean hasSameDefinition(Group other) {
+    Function<Group, List<String>> hosts =
+        group -> group.instances.stream().map(one -> one.name() + " " + one.host()).toList();
+    return withInstances(List.of()).equals(other.withInstances(List.of()).withPackage(packageId))
+        && hosts.apply(this).equals(hosts.apply(other));
   }
 
   Group without(String name) {

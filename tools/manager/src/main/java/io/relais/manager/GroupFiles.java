@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DatabindException;
@@ -40,6 +42,8 @@ public record GroupFiles(Home home, String name) {
               all -> all.withValueInclusion(JsonInclude.Include.NON_EMPTY))
           .build();
 
+  private static final String ATTEMPTED = "install-attempted";
+  private static final String LOST = "lost.yaml";
   private static final String HEAD =
       """
      # A group of Relais instances. After an edit, run: relais manager apply --group GROUP
@@ -72,6 +76,22 @@ public record GroupFiles(Home home, String name) {
   /// The certificate that devices must trust.
   public Path devicesAuthority() {
     return folder().resolve(Secrets.FOR_DEVICES + ".crt");
+  }
+
+  Path backups() {
+    return folder().resolve("backups");
+  }
+
+  /// The newest first.
+  public List<Path> listBackups() throws IOException {
+    return Home.list(backups()).stream()
+        .filter(file -> file.toString().endsWith(".zip"))
+        .sorted(Comparator.comparing((Path file) -> file.toFile().lastModified()).reversed())
+        .toList();
+  }
+
+  public Path backupPassphrase() {
+    return folder().resolve(Secrets.BACKUP_PASSPHRASE);
   }
 
   public Path log() {
@@ -197,6 +217,34 @@ public record GroupFiles(Home home, String name) {
     return Files.exists(copy())
         ? Optional.of(read(copy())).filter(group -> group.packageId() != null)
         : Optional.empty();
+  }
+
+  /// The group as it was created, if its installation was attempted and has never succeeded.
+  Optional<Group> failedInstallation() throws IOException {
+    return Files.exists(folder().resolve(ATTEMPTED)) && Files.exists(copy())
+        ? Optional.of(read(copy())).filter(group -> group.packageId() == null)
+        : Optional.empty();
+  }
+
+  void noteInstallationAttempt() throws IOException {
+    Home.touch(folder().resolve(ATTEMPTED));
+  }
+
+  /// The instances that a restore or a recovery has given up, as they were in the group's file.
+  List<Instance> lostInstances() throws IOException {
+    Path file = folder().resolve(LOST);
+    try {
+      return Files.exists(file)
+          ? List.of(YAML.readValue(Files.readAllBytes(file), Instance[].class))
+          : List.of();
+    } catch (JacksonException e) {
+      throw new IOException(file + " is damaged; restore it, or delete it", e);
+    }
+  }
+
+  void addLostInstances(List<Instance> more) throws IOException {
+    List<Instance> all = Stream.concat(lostInstances().stream(), more.stream()).distinct().toList();
+    PrivateFile.replace(folder().resolve(LOST), YAML.writeValueAsString(all));
   }
 
   void createFolder() throws IOException {

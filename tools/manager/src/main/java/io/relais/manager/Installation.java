@@ -63,7 +63,7 @@ final class Installation implements AutoCloseable {
     String programs;
     OtherBroker other = group.otherBroker();
     isRelais = other == null;
-    List<String> scripts = new ArrayList<>(List.of("instance.sh"));
+    List<String> scripts = new ArrayList<>(List.of("instance.sh", "data.sh"));
     if (group.provider() == Group.Provider.LOCAL) {
       Path folder = files.folder().resolve("instances").resolve(instance.name());
       host = new LocalHost(folder);
@@ -134,6 +134,11 @@ final class Installation implements AutoCloseable {
     return run(List.of(call), input, LONG, log);
   }
 
+  /// The same for one that reads all data of the node.
+  String callOnData(@Nullable Path input, String... call) throws IOException {
+    return run(List.of(call), input, Duration.ofDays(1), log);
+  }
+
   String run(List<String> call, @Nullable Path input, Duration limit, Consumer<String> lines)
       throws IOException {
     return new Script(library + Programs.quoted(call), input, limit).runOn(host, true, lines);
@@ -149,8 +154,12 @@ final class Installation implements AutoCloseable {
 
   /// False only if this host has tried to connect to the other node's cluster port, and failed.
   boolean reaches(Installation other) throws IOException {
-    return !ask("reaches", other.instance.peerHost(), "" + other.instance.ports().cluster())
-        .equals("no");
+    return !tryClusterPort(other).equals("no");
+  }
+
+  /// @return `yes` or `no`; empty if this host cannot try
+  String tryClusterPort(Installation other) throws IOException {
+    return ask("reaches", other.instance.peerHost(), "" + other.instance.ports().cluster());
   }
 
   void configure(Release release) throws IOException {

@@ -76,6 +76,12 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
+  /// For commands that may start nodes.
+  private void lockConsistentGroup() throws IOException {
+    lock();
+    RebuildProgress.read(files).requireDataInPlace();
+  }
+
   private void save(Group changed) throws IOException {
     if (!options.isDry && !changed.equals(saved)) {
       files.write(changed);
@@ -88,6 +94,9 @@ public final class ManagedGroup implements AutoCloseable {
   // ---- what is wanted
 
   /// Writes the file of a new group. Installs nothing.
+  ///
+  /// After a first installation has failed, the same definition is accepted again. Another one
+  /// replaces it, unless the user has edited the file, or the manager has changed a host.
   ///
   /// @param count how many instances to add on this machine or in the cloud
   /// @param hosts on which to add one each
@@ -107,9 +116,17 @@ public final class ManagedGroup implements AutoCloseable {
     isDraft = options.isDry && !files.exists() && !Files.exists(files.folder());
     lock = files.lock();
     if (files.exists()) {
-      throw new IOException(
-          "The group '%s' already exists. Install it, edit %s, or destroy it first"
-              .formatted(files.name(), files.file()));
+      Group failed = files.failedInstallation().orElse(null);
+      if (failed != null && failed.hasSameDefinition(made)) {
+        group = files.read();
+        saved = group;
+        return;
+      }
+      if (failed == null || !files.read().equals(failed) || Cloud.wasUsed(files, failed)) {
+        throw new IOException(
+            "The group '%s' already exists. Install it, edit %s, or destroy it first"
+                .formatted(files.name(), files.file()));
+      }
     }
     save(made);
     if (!options.isDry) {
@@ -145,7 +162,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// Brings the hosts to what the group's file says.
   public void apply() throws IOException {
-    lock();
+    lockConsistentGroup();
     Optional<Ready> ready = prepare(group().image() == null ? group().packageId() : null);
     if (ready.isPresent()) {
       group = group().withPackage(ready.get().packageId());
@@ -162,7 +179,7 @@ public final class ManagedGroup implements AutoCloseable {
         "this group runs %s; for another version, change the image in %s and apply that"
             .formatted(group().image(), files.file()));
     String given = file == null ? null : packages().add(file);
-    lock();
+    lockConsistentGroup();
     Optional<Ready> ready = prepare(given);
     if (ready.isEmpty()) {
       return;
@@ -186,6 +203,9 @@ public final class ManagedGroup implements AutoCloseable {
   /// @param given the ID of the package; null: the default
   /// @return empty if this is a dry run, and machines are missing
   private Optional<Ready> prepare(@Nullable String given) throws IOException {
+    if (!options.isDry) {
+      files.noteInstallationAttempt();
+    }
     if (!group().provider().isCloud()) {
       return Optional.of(new Ready(surveyed(), given == null ? defaultPackage(null) : given));
     }
@@ -220,22 +240,15 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// Without a majority, new machines could not join. So this saves what the others have.
   private IOException rescue(List<Installation> left, Set<String> lost) throws IOException {
-    String saved =
-        "The other instances have the last copies of the data; start one, and run this again to get a backup.";
     for (Installation one : left) {
       if (!one.health().equals(Installation.SILENT)) {
-        fleet(left).backUp(one, files.folder().resolve("backups"));
-        saved =
-            options.isDry
-                ? ""
-                : "Copy the backup above to a safe place, along with the backup-passphrase file next to"
-                    + " its folder (if present). Restore the backup into a new group before you destroy this group.";
+        new Backups(files, steps, secrets).takeAutomatic(one);
         break;
       }
     }
     return new IOException(
-        "Without the machines of %s, the cluster has no majority, so new machines could not join. %s See docs/cloud.md"
-            .formatted(String.join(", ", lost), saved));
+        "Without the machines of %s, the cluster has no majority, so new machines could not join. To continue with the data of the others, run `relais manager recover --lost %s`"
+            .formatted(String.join(", ", lost), String.join(",", lost)));
   }
 
   private PackageCache packages() throws IOException {
@@ -253,37 +266,130 @@ public final class ManagedGroup implements AutoCloseable {
     return packages().addOwn(processor);
   }
 
+  private Deployment deployment(Group wanted, Fleet fleet) throws IOException {
+    return new Deployment(files, wanted, fleet, steps, packages(), secrets);
+  }
+
   private void deploy(Fleet fleet) throws IOException {
-    var deployment = new Deployment(group(), fleet, steps, packages(), secrets);
+    Deployment deployment = deployment(group(), fleet);
     deployment.check();
     save(group());
-    if (group().software() == Group.Software.DOCKER) {
-      steps.each(fleet.all, this::ensureDocker);
-    }
-    deployment.run(files.folder().resolve("backups"));
+    deployment.run();
     if (!options.isDry) {
       files.keepCopy(group());
+      RebuildProgress.NONE.write(files);
     }
   }
 
-  private void ensureDocker(Installation one) throws IOException {
-    String wanted = Objects.requireNonNullElse(group().dockerVersion(), "");
-    String state = one.ask("docker_state", wanted);
-    Steps.Action install = () -> one.callLong(null, "install_docker", wanted);
-    if (state.endsWith("missing")) {
-      steps.step(one, "install Docker", install);
-      String got = wanted.isEmpty() || options.isDry ? wanted : one.ask("docker_version");
-      if (!got.endsWith(wanted)) {
-        steps.dialog.tell(
-            "warning: %s got Docker %s, because apt does not offer %s; delete docker-version from %s"
-                .formatted(one.name(), got, wanted, files.file()));
+  // ---- backups and disasters
+
+  /// @param target a file or a folder; null: the group's folder for backups
+  /// @return the file
+  public Path backUp(@Nullable Path target) throws IOException {
+    lockConsistentGroup();
+    requireRelais();
+    var backups = new Backups(files, steps, secrets);
+    Installation source = backups.chooseSource(chosen(List.of()));
+    if (source.isUp()) {
+      fleet(List.of(source)).ensureKey();
+    }
+    return backups.take(source, target);
+  }
+
+  /// Replaces the data of the group with a backup. Installs the group first, if necessary.
+  ///
+  /// @param lost see [Survivors#requireNamed]
+  /// @param force also if something accepts connections at the address of a lost node
+  public void restore(Backup backup, List<String> lost, boolean force) throws IOException {
+    lock();
+    requireRelais();
+    if (files.installed().isEmpty() && RebuildProgress.read(files) == RebuildProgress.NONE) {
+      Optional<Ready> ready = prepare(group().packageId());
+      if (ready.isEmpty()) {
+        return;
       }
-    } else if (state.endsWith("held")) {
-      steps.step(one, "allow security updates for Docker", install);
-    } else if (state.endsWith("stopped")) {
-      steps.step(one, "start Docker", install);
+      group = group().withPackage(ready.get().packageId());
+    }
+    Survivors survivors = Survivors.find(chosen(List.of()), steps);
+    Rebuild rebuild = planRebuild(survivors, lost, force);
+    rebuild.approveRestore(backup);
+    if (!options.isDry) {
+      save(group());
+      rebuild.restore(backup);
+      var _ = secrets.showOnce(); // the backup has its own accounts
+      startRebuilt(survivors);
     }
   }
+
+  /// Continues with the newest data that is left after the cluster has lost its majority.
+  ///
+  /// @param lost see [Survivors#requireNamed]
+  /// @param force as for [#restore], and also without data that cannot be recovered
+  public void recover(List<String> lost, boolean force) throws IOException {
+    lock();
+    requireRelais();
+    RebuildProgress progress = RebuildProgress.read(files);
+    if (progress == RebuildProgress.RESTORE) {
+      progress.requireDataInPlace();
+    }
+    if (group().packageId() == null) {
+      throw new IOException("The group is not installed, so it has no data to recover");
+    }
+    Survivors survivors = Survivors.find(chosen(List.of()), steps);
+    // Hosts that come back in the middle of a recovery become part of it.
+    if (progress != RebuildProgress.RECOVER && survivors.haveMajority(steps)) {
+      if (progress != RebuildProgress.START || !survivors.lost().isEmpty()) {
+        throw new IOException(
+            "A majority of the instances is running, so there is nothing to recover. To replace a lost host, run `relais manager remove INSTANCE --force` and `relais manager add`");
+      }
+      apply();
+      return;
+    }
+    Rebuild rebuild = planRebuild(survivors, lost, force);
+    rebuild.approveRecovery();
+    if (!options.isDry) {
+      rebuild.recover(force);
+      startRebuilt(survivors);
+    }
+  }
+
+  private void requireRelais() throws IOException {
+    Group.require(
+        group().image() == null,
+        "this group runs %s, and the manager can only back up and restore Relais"
+            .formatted(group().image()));
+  }
+
+  private Rebuild planRebuild(Survivors survivors, List<String> lost, boolean force)
+      throws IOException {
+    requireKnownNames();
+    survivors.requireNamed(lost, files.lostInstances());
+    steps.each(survivors.reached(), this::requireSameHost);
+    if (!force) {
+      survivors.requireLostNodesDown();
+    }
+    Deployment deployment = deployment(survivors.withoutLost(group()), fleet(survivors.reached()));
+    deployment.checkMachines();
+    return new Rebuild(files, survivors, deployment, steps, secrets);
+  }
+
+  private void startRebuilt(Survivors survivors) throws IOException {
+    if (!survivors.lost().isEmpty()) {
+      files.addLostInstances(survivors.lost().stream().map(node -> node.instance).toList());
+    }
+    for (Installation node : survivors.lost()) {
+      forget(node.name());
+    }
+    RebuildProgress.START.write(files);
+    deploy(reachable(List.of()));
+    survivors.warning().forEach(steps.dialog::tell);
+    if (!survivors.lost().isEmpty() && group().provider().isCloud()) {
+      steps.dialog.tell(
+          "Run `relais manager apply` to delete what is left of the lost machines in the cloud.");
+    }
+  }
+
+  // ---- running instances
 
   /// @param names empty: all instances
   public void start(List<String> names) throws IOException {
@@ -368,26 +474,30 @@ public final class ManagedGroup implements AutoCloseable {
   public void renew(boolean newAuthority) throws IOException {
     Fleet fleet = surveyed();
     List<String> names = installed(List.of()).stream().map(Installation::name).toList();
-    new Renewal(
-            secrets, names, steps, () -> new Deployment(group(), fleet, steps, packages(), secrets))
-        .run(newAuthority);
+    new Renewal(secrets, names, steps, () -> deployment(group(), fleet)).run(newAuthority);
   }
 
   /// Takes an instance out of the cluster, and deletes it with its copy of the data.
   ///
   /// @param force also if its host cannot be reached, or it is not in the file
   public void remove(String name, boolean force) throws IOException {
-    lock();
+    lockConsistentGroup();
     List<Instance> rest = group().without(name).instances();
     Group.require(!rest.isEmpty(), name + " is the last instance; use `relais manager destroy`");
     List<Installation> leaving =
         force && rest.equals(group().instances()) ? List.of() : chosen(List.of(name));
-    if (!group().provider().isCloud()) {
+    if (group().provider().isCloud()) {
+      if (Cloud.wasUsed(files, group())) {
+        removeMachine(name, leaving, force);
+      }
+    } else if (mayHaveChangedHosts()) {
       steps.each(leaveCluster(name, leaving, force), one -> uninstall(one, false));
-    } else if (Cloud.wasUsed(files, group())) {
-      removeMachine(name, leaving, force);
     }
     forget(name);
+  }
+
+  private boolean mayHaveChangedHosts() throws IOException {
+    return group().packageId() != null || files.installed().isPresent();
   }
 
   private void removeMachine(String name, List<Installation> leaving, boolean force)
@@ -480,8 +590,7 @@ public final class ManagedGroup implements AutoCloseable {
       if (Cloud.wasUsed(files, group())) {
         new Cloud(files, group(), steps).destroy(force);
       }
-    } else if (group().packageId() != null
-        || files.installed().isPresent()) { // else no host was touched
+    } else if (mayHaveChangedHosts()) {
       steps.each(surveyToDelete(chosen(List.of()), force), one -> uninstall(one, keepData));
     }
     if (keepData) {
@@ -677,7 +786,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// The instances whose hosts answer. Those with these names must.
   private Fleet reachable(List<String> names) throws IOException {
-    lock();
+    lockConsistentGroup();
     return fleet(survey(chosen(names), ""));
   }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Chooses the names, addresses and ports of new instances.
 record NewInstances(GroupFiles files, Steps steps) {
@@ -19,7 +20,7 @@ record NewInstances(GroupFiles files, Steps steps) {
               + "; use --instances");
     }
     List<Instance> all = new ArrayList<>(from.instances());
-    Set<Integer> taken = isLocal ? localPorts() : Set.of();
+    Set<Integer> taken = isLocal ? localPorts(from) : Set.of();
     String address =
         from.listen() == null || from.listen().matches("[0.:]+") ? "127.0.0.1" : from.listen();
     for (int i = 0; i < count; i++) {
@@ -44,11 +45,12 @@ record NewInstances(GroupFiles files, Steps steps) {
     return from.withInstances(all);
   }
 
-  private String nextName(List<Instance> all) {
+  /// A lost host that comes back must not pass for a new instance, so its name is not used again.
+  private String nextName(List<Instance> all) throws IOException {
     String prefix = files.name() + "-";
     return prefix
         + (1
-            + all.stream()
+            + Stream.concat(all.stream(), files.lostInstances().stream())
                 .map(Instance::name)
                 .filter(name -> name.matches(prefix + "\\d{1,6}"))
                 .mapToInt(name -> Integer.parseInt(name.substring(prefix.length())))
@@ -57,11 +59,12 @@ record NewInstances(GroupFiles files, Steps steps) {
   }
 
   /// Includes groups that are not running now.
-  private Set<Integer> localPorts() throws IOException {
+  private Set<Integer> localPorts(Group own) throws IOException {
     Set<Integer> taken = new HashSet<>();
+    own.instances().forEach(one -> taken.addAll(one.ports().all()));
     for (GroupFiles other : files.home().groups()) {
       try {
-        Group group = other.read();
+        Group group = other.equals(files) ? own : other.read();
         if (group.provider() == Group.Provider.LOCAL) {
           group.instances().forEach(one -> taken.addAll(one.ports().all()));
         }

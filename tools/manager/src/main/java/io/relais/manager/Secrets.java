@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Secrets {
   static final String FIRST_PASSWORD = "first-password";
   static final String FOR_DEVICES = "devices-authority";
+  static final String BACKUP_PASSPHRASE = "backup-passphrase";
   private static final String AUTHORITY = "authority";
   private static final String NEXT = "next-authority";
   private static final String OLD = "old-authority";
@@ -42,7 +43,7 @@ final class Secrets {
 
   /// Encrypts the key for stored secrets in the backups of the group.
   String backupPassphrase() throws IOException {
-    return random("backup-passphrase", 16);
+    return random(BACKUP_PASSPHRASE, 16);
   }
 
   /// The first password, if nobody has been shown it yet.
@@ -116,6 +117,16 @@ final class Secrets {
 
   synchronized void dropOldAuthority() throws IOException {
     delete(OLD);
+  }
+
+  /// For a stopped cluster, which needs no steps. New certificates are issued when they are needed.
+  synchronized void discardAuthority(List<String> nodes) throws IOException {
+    for (String name : List.of(NEXT, OLD, AUTHORITY)) {
+      delete(name);
+    }
+    for (String node : nodes) {
+      forget(node);
+    }
   }
 
   synchronized CertificateAuthority.Issued certificate(String node) throws IOException {

@@ -2,6 +2,7 @@
 
 images=relais-manager
 user=10001
+as_service="setpriv --reuid $user --regid $user --clear-groups"
 confined="--read-only --cap-drop all --security-opt no-new-privileges --volume $base:$base:ro"
 
 has_docker() { command -v docker >/dev/null && docker version >/dev/null 2>&1; }
@@ -73,8 +74,10 @@ open_files() { awk '/^Max open files/ { n = $5 + 0; print (n > 0 && n < 1048576 
 
 prepare() {
   (umask 022 && mkdir -p "$base")
-  install -d -m 700 -o "$user" -g "$user" "$data"
+  create_data
 }
+
+create_data() { install -d -m 700 -o "$user" -g "$user" "$data"; }
 
 share() { chgrp "$user" "$@" && chmod g+rX "$@"; }
 
@@ -122,6 +125,12 @@ delete_package() { docker rmi "$images:$1"; }
 check_configuration() {
   docker run --rm --network none $confined "$images:$(cat "$1/package")" config check -c "$1/relais.yaml" 2>&1
 }
+
+run_relais() (
+  image=$images:$1
+  shift
+  docker run --rm --interactive --network none $confined --volume "$data:$data" "$image" "$@"
+)
 
 process() {
   case $(! has_container || docker container inspect --format '{{.State.Status}}:{{.RestartCount}}' relais) in

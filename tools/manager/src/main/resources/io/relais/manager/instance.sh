@@ -67,10 +67,10 @@ owns_port() {
   fi
 }
 
-# reaches HOST PORT. Prints no if this host cannot connect there.
+# reaches HOST PORT. Prints whether this host can connect there, or nothing if it cannot try.
 reaches() {
   command -v bash >/dev/null && command -v timeout >/dev/null || return 0
-  timeout 3 bash -c ': </dev/tcp/$0/$1' "$1" "$2" || echo no
+  timeout 3 bash -c ': </dev/tcp/$0/$1' "$1" "$2" && echo yes || echo no
 }
 
 # await_boot [ADDRESS]. A new machine in a cloud answers SSH before it has set up apt and its private network.
@@ -120,6 +120,13 @@ delete_package() { rm -rf "${programs:?}/$1"; }
 check_configuration() {
   cd / && ${as_service-} "$1/program/bin/relais" config check -c "$1/relais.yaml" 2>&1
 }
+
+# run_relais PACKAGE ARGUMENT...
+run_relais() (
+  program=$programs/$1/bin/relais
+  shift
+  cd / && ${as_service-} "$program" "$@"
+)
 
 # configure RELEASE PACKAGE STAMP [FILE TEXT]...
 configure() {

@@ -4,6 +4,8 @@ require_fit() { :; }
 
 prepare() { mkdir -p "$base"; }
 
+create_data() { mkdir -p "$data"; }
+
 share() { :; }
 
 unregister() { rm -f "$base/log" "$base/log.1"; }

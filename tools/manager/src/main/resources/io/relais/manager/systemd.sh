@@ -13,6 +13,8 @@ prepare() {
   (umask 022 && mkdir -p "$base")
 }
 
+create_data() { [ -d "$data" ] && [ "$(stat -L -c %U "$data")" = relais ] || install -d -m 700 -o relais -g relais "$data"; }
+
 share() { chgrp relais "$@" && chmod g+rX "$@"; }
 
 unlink_command() { case $(readlink /usr/local/bin/relais) in "$programs"/*) rm /usr/local/bin/relais ;; esac }

@@ -166,9 +166,15 @@ class CloudTest {
 
     String said = user.fails(ManagedGroup::apply);
 
-    assertThat(said).contains("the cluster has no majority", "Copy the backup");
+    assertThat(said).contains("the cluster has no majority", "recover --lost lyon-1,lyon-2");
     assertThat(user.backups()).hasSize(1);
     assertThat(cloud.machines).containsOnlyKeys("lyon-3");
+
+    user.runs(group -> group.recover(List.of("lyon-1", "lyon-2"), false));
+    user.runs(CloudTest::addOne);
+
+    assertThat(cloud.machines).containsOnlyKeys("lyon-3", "lyon-4");
+    assertThat(user.states()).containsExactly("running", "running");
   }
 
   @Test

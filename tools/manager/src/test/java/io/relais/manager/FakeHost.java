@@ -2,6 +2,7 @@ package io.relais.manager;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -10,12 +11,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +29,7 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -87,6 +92,24 @@ final class FakeHost implements Host {
   volatile boolean hasData;
   volatile boolean hasJoined;
   volatile boolean isDraining;
+
+  /// How many messages its data contains.
+  volatile int messages;
+
+  /// Whether its data is the beginning of a new cluster.
+  volatile boolean hasRecovered;
+
+  volatile boolean isDataCorrupt;
+
+  /// The number of messages in each folder with old data.
+  final List<Integer> setAside = new CopyOnWriteArrayList<>();
+
+  /// The connection fails once, when this many more scripts have begun; negative: never.
+  final AtomicInteger scriptsUntilFailure = new AtomicInteger(-1);
+
+  /// Whether the script during which the connection fails has run.
+  volatile boolean failsAfterScript;
+
   int starts;
 
   private final FakeNodes nodes;
@@ -97,6 +120,8 @@ final class FakeHost implements Host {
   private String current = "";
   private String good = "";
   private String log = "";
+  private int stagedMessages = -1;
+  private @Nullable Path input;
 
   FakeHost(String address, FakeNodes nodes) throws IOException {
     this.address = address;
@@ -110,6 +135,20 @@ final class FakeHost implements Host {
   public Programs.Result run(Script script, boolean privileged, Consumer<String> lines)
       throws IOException {
     requireReachable();
+    if (scriptsUntilFailure.getAndDecrement() != 0) {
+      return runInShell(script, privileged, lines);
+    }
+    if (failsAfterScript) {
+      var _ = runInShell(script, privileged, lines);
+    }
+    throw new IOException("the connection to " + address + " was lost");
+  }
+
+  private Programs.Result runInShell(Script script, boolean privileged, Consumer<String> lines)
+      throws IOException {
+    if (script.input() != null) {
+      input = script.input();
+    }
     if (privileged && !allowsSudo) {
       throw new IOException("sudo on " + address + " needs a password");
     }
@@ -182,11 +221,13 @@ final class FakeHost implements Host {
       case "survey" -> owner.equals(instance) ? survey() : "";
       case "process" -> process;
       case "owns_port" -> isRunning() && ownsPort ? "yes" : "";
-      case "reaches" -> reachesOthers && nodes.acceptsPeersAt(call.get(1)) ? "" : "no";
+      case "reaches" -> reachesOthers && nodes.acceptsPeersAt(call.get(1)) ? "yes" : "no";
       case "listens" -> isRunning() && isClustered() ? "yes" : "";
       case "logs", "last_words" -> log;
       case "docker_state" -> docker.matches("missing|stopped|held") ? docker : "running";
       case "docker_version" -> docker;
+      case "stage_backup" -> stageBackup(call.get(2), call.get(3));
+      case "recover_data" -> recoverData();
       default -> {
         change(instance, call);
         yield "";
@@ -231,9 +272,68 @@ final class FakeHost implements Host {
         packages.retainAll(Set.of(packageId()));
       }
       case "forget_good_if_joined" -> good = hasJoined ? "" : good;
+      case "suspend_node" -> good = "";
+      case "set_aside" -> setDataAside();
+      case "use_backup" -> useBackup();
       case "uninstall" -> uninstall(call.get(1).equals("keep"));
       default -> throw new AssertionError("no such function: " + call);
     }
+  }
+
+  private String stageBackup(String passphrase, String keys) throws IOException {
+    Matcher backup =
+        Pattern.compile("with (\\d+) messages and the passphrase (\\w+)")
+            .matcher(Files.readString(requireNonNull(input)));
+    if (!backup.find()) {
+      throw new IOException("relais: This is not a backup");
+    }
+    if (!passphrase.isEmpty() && !passphrase.equals(backup.group(2))) {
+      throw new IOException("relais: The passphrase is wrong");
+    }
+    stagedMessages = Integer.parseInt(backup.group(1));
+    return passphrase.isEmpty() && keys.isEmpty() ? "secrets  encryption key is missing" : "OK";
+  }
+
+  private void useBackup() {
+    assertThat(isRunning() || hasData).as("%s runs or has data", address).isFalse();
+    assertThat(stagedMessages).isNotNegative();
+    messages = stagedMessages;
+    stagedMessages = -1;
+    hasData = true;
+    nodes.members.clear();
+  }
+
+  private String recoverData() {
+    assertThat(isRunning()).as("%s runs", address).isFalse();
+    if (isDataCorrupt) {
+      return "failed\nrelais: The data of this node cannot be recovered";
+    }
+    hasRecovered = true;
+    nodes.members.clear();
+    return "recovered\nposition   %d\nlog time   %s\n\nThe previous files are kept"
+        .formatted(messages, Instant.ofEpochSecond(messages));
+  }
+
+  private void setDataAside() {
+    assertThat(isRunning()).as("%s runs", address).isFalse();
+    if (hasData) {
+      setAside.add(messages);
+    }
+    loseData();
+  }
+
+  private void loseData() {
+    hasData = false;
+    hasJoined = false;
+    hasRecovered = false;
+    isDataCorrupt = false;
+    messages = 0;
+  }
+
+  /// As if it had burned down.
+  void destroy() {
+    isReachable = false;
+    process = "stopped";
   }
 
   private void requireFree(String instance) throws IOException {
@@ -277,8 +377,7 @@ final class FakeHost implements Host {
     good = "";
     if (!keepsData) {
       owner = "";
-      hasData = false;
-      hasJoined = false;
+      loseData();
     }
   }
 

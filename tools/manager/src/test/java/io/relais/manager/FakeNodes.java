@@ -1,6 +1,7 @@
 package io.relais.manager;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.relais.api.Json;
@@ -83,6 +84,12 @@ final class FakeNodes {
             .map(FakeHost::name)
             .toList()
             .containsAll(host.listedMembers().propertyNames())) {
+      assertThat(clustered)
+          .as("nodes that bring data into a new cluster")
+          .filteredOn(one -> one.messages > 0 || one.hasJoined)
+          .hasSizeLessThan(2)
+          .allMatch(one -> one.hasRecovered || !one.hasJoined);
+      clustered.forEach(one -> one.hasRecovered = false);
       clustered.forEach(
           one -> members.put(one.name(), one.listedMembers().path(one.name()).asString()));
     }
@@ -92,6 +99,17 @@ final class FakeNodes {
   private void admitMembers() {
     running()
         .forEach(one -> one.hasJoined |= members.containsKey(one.name()) && !one.blocksCluster);
+    int newest = serving().stream().mapToInt(one -> one.messages).max().orElse(0);
+    serving().forEach(one -> one.messages = newest);
+  }
+
+  private List<FakeHost> serving() {
+    return running().stream().filter(one -> state(one).matches("ready|draining")).toList();
+  }
+
+  /// Stores one more message on the nodes that work.
+  synchronized void acknowledgeMessage() {
+    assertThat(serving()).isNotEmpty().allSatisfy(one -> one.messages++);
   }
 
   private String state(FakeHost host) {
@@ -162,7 +180,11 @@ final class FakeNodes {
       case "GET /api/v1/store/secrets" ->
           send(exchange, 200, new StoredSecrets(true, false, List.of()));
       case "POST /api/v1/store/backup" ->
-          send(exchange, body.has("passphrase") ? 200 : 400, "written by " + host.version());
+          send(
+              exchange,
+              body.has("passphrase") ? 200 : 400,
+              "written by %s with %d messages and the passphrase %s"
+                  .formatted(host.version(), host.messages, body.path("passphrase").asString("")));
       case "GET " + NODES -> send(exchange, 200, Map.of("items", seenFrom(host)));
       case "GET /api/v1/subscribe" -> subscribe(host, exchange);
       case "POST /api/v1/publish" -> {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   @Nullable String adminPassword;
 
   private final List<String> said = new CopyOnWriteArrayList<>();
+  private final AtomicInteger stepsUntilKill = new AtomicInteger(-1);
   private volatile @Nullable String lastStep;
 
   @Override
@@ -67,7 +69,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
     runs(group -> group.create(first, 0, destinations(addresses)));
   }
 
-  private static List<String> destinations(String... addresses) {
+  static List<String> destinations(String... addresses) {
     return Stream.of(addresses).map(address -> "root@" + address).toList();
   }
 
@@ -132,6 +134,20 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
     assertThat(failure instanceof Killed ? failure : failure.getCause()).isInstanceOf(Killed.class);
   }
 
+  /// Runs a command that may fail, and ends the manager when it has begun this many steps.
+  ///
+  /// @param steps negative: the manager is not ended
+  /// @return whether the command has succeeded
+  boolean tries(Command command, int steps) {
+    stepsUntilKill.set(steps);
+    Throwable failure = catchThrowable(() -> run(command, false));
+    stepsUntilKill.set(-1);
+    if (failure != null && !(failure instanceof Killed || failure.getCause() instanceof Killed)) {
+      assertThat(failure).isInstanceOfAny(IOException.class, InvalidInputException.class);
+    }
+    return failure == null;
+  }
+
   private String run(Command command, boolean isDry) throws IOException {
     said.clear();
     try (ManagedGroup group = manager(isDry)) {
@@ -181,7 +197,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   @Override
   public void begins(String step) {
     String last = lastStep;
-    if (last != null && step.startsWith(last)) {
+    if ((last != null && step.startsWith(last)) || stepsUntilKill.getAndDecrement() == 0) {
       throw new Killed();
     }
     said.add(step);

@@ -22,9 +22,10 @@ public final class PassphraseOption {
 
   /// @return null if there is none
   public @Nullable String read() throws IOException {
-    if (file == null) {
-      return ApiOptions.secret("RELAIS_PASSPHRASE");
-    }
+    return file == null ? ApiOptions.secret("RELAIS_PASSPHRASE") : read(file);
+  }
+
+  public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return SavedText.strict(in.readNBytes(BYTES_MAX));
     } catch (SavedText.Undecodable e) {

@@ -7,6 +7,7 @@ import io.relais.api.Json;
 import io.relais.cli.ctl.Table;
 import io.relais.cli.screens.Browser;
 import io.relais.cli.screens.Screens;
+import io.relais.manager.Backup;
 import io.relais.manager.Group;
 import io.relais.manager.GroupBusy;
 import io.relais.manager.GroupFiles;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -314,6 +316,67 @@ public final class ManagerCommand implements Callable<Integer> {
         group -> {
           group.renew(newAuthority);
           show(group, options);
+        });
+  }
+
+  @Command(mixinStandardHelpOptions = true, description = "Downloads a backup of the group's data.")
+  void backup(
+      @Mixin ChangeOptions options,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "FILE",
+              description = "File or folder to write to. Default: the group's backups folder.")
+          @Nullable Path target)
+      throws IOException {
+    GroupFiles files = options.group.files();
+    change(
+        options,
+        group -> {
+          Path file = group.backUp(target);
+          if (!options.dryRun) {
+            print("The backup is " + file);
+            if (Files.exists(files.backupPassphrase())) {
+              print("To restore its secrets elsewhere, also keep " + files.backupPassphrase());
+            }
+          }
+        });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description = "Replaces the group's data with a backup, and keeps the old data on the hosts.")
+  void restore(
+      @Mixin ChangeOptions options,
+      @Parameters(paramLabel = "FILE", description = "A backup of this group, or of any node.")
+          Path file,
+      @Mixin BackupKeyOptions key,
+      @Mixin DisasterOptions disaster)
+      throws IOException {
+    var backup = new Backup(file, key.key());
+    change(
+        options,
+        group -> {
+          group.restore(backup, disaster.lost, disaster.force);
+          summarize(group, options);
+        });
+  }
+
+  @Command(
+      mixinStandardHelpOptions = true,
+      description =
+          "Continues with the newest surviving data after a cluster has lost its majority.")
+  void recover(@Mixin ChangeOptions options, @Mixin DisasterOptions disaster) throws IOException {
+    change(
+        options,
+        group -> {
+          group.recover(disaster.lost, disaster.force);
+          show(group, options);
+          if (!options.dryRun && group.group().instances().size() == 1) {
+            print(
+                "To tolerate failures again, add two instances with: "
+                    + program()
+                    + " manager add");
+          }
         });
   }
 

@@ -64,7 +64,8 @@ final class Dialogs {
 
   /// Names entries of the menus where a message names commands.
   String withEntries(String message) {
-    return Pattern.compile("`relais manager (install|apply|start|remove|destroy|logs)`")
+    return Pattern.compile(
+            "`relais manager (install|apply|start|remove|destroy|logs|restore|recover)`")
         .matcher(message)
         .replaceAll(
             found ->

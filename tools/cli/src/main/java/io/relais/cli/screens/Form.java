@@ -1,5 +1,7 @@
 package io.relais.cli.screens;
 
+import static java.util.Objects.requireNonNull;
+
 import io.relais.api.Json;
 import io.relais.cli.screens.Dialogs.Choice;
 import io.relais.cli.screens.Dialogs.Page;
@@ -11,6 +13,7 @@ import io.relais.manager.InvalidInputException;
 import io.relais.manager.Scaleway;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -255,6 +258,26 @@ record Form(Dialogs dialogs, String title) {
     return new Machines(
         dialogs.choose(() -> new Page<>(title, dialogs.rows(Text.ASK_COUNT), false, counts)),
         List.of());
+  }
+
+  /// Offers the group's own backups, the newest first.
+  Path backup(GroupFiles files) throws IOException {
+    List<Choice<Optional<Path>>> choices = new ArrayList<>();
+    for (Path file : files.listBackups()) {
+      choices.add(new Choice<>(new Row(String.valueOf(file.getFileName())), Optional.of(file)));
+    }
+    choices.add(dialogs.choice(Text.OTHER_FILE, Optional.empty()));
+    return step(
+        () ->
+            dialogs.choose(() -> new Page<>(title, dialogs.rows(Text.ASK_BACKUP), false, choices)),
+        chosen ->
+            chosen.isPresent()
+                ? chosen.get()
+                : requireNonNull(dialogs.askPath(title, Text.ASK_BACKUP, true)));
+  }
+
+  List<String> lostInstances() throws IOException {
+    return words(dialogs.ask(title, Text.ASK_LOST, "", _ -> null));
   }
 
   private static List<String> words(String line) {

@@ -1,5 +1,6 @@
 package io.relais.cli.screens;
 
+import io.relais.cli.ctl.PassphraseOption;
 import io.relais.cli.screens.Dialogs.Action;
 import io.relais.cli.screens.Dialogs.Back;
 import io.relais.cli.screens.Dialogs.Choice;
@@ -7,6 +8,7 @@ import io.relais.cli.screens.Dialogs.Page;
 import io.relais.cli.screens.Progress.Kind;
 import io.relais.cli.screens.Tty.Row;
 import io.relais.cli.screens.Tty.Style;
+import io.relais.manager.Backup;
 import io.relais.manager.Group;
 import io.relais.manager.GroupFiles;
 import io.relais.manager.GroupStatus;
@@ -40,8 +42,10 @@ final class GroupScreen {
     void make(ManagedGroup group, Remedies remedies) throws IOException;
   }
 
-  /// The options `--force` and `--package`. The user can choose one if a failure recommends it.
-  private record Remedies(boolean force, @Nullable Path file) {}
+  /// The options `--force`, `--package`, `--lost` and `--passphrase-file`. The user can choose one
+  /// if a failure recommends it.
+  private record Remedies(
+      boolean force, @Nullable Path file, List<String> lost, @Nullable Path passphrase) {}
 
   private final Tty tty;
   private final Dialogs dialogs;
@@ -98,6 +102,7 @@ final class GroupScreen {
       choices.add(dialogs.choice(Text.INSTALL, this::install));
       if (isRelais) {
         choices.add(dialogs.choice(Text.UPGRADE, this::upgrade));
+        choices.add(dialogs.choice(Text.DATA, this::manageData));
       }
       if (isRelais && !isLocal) {
         choices.add(dialogs.choice(Text.DASHBOARD_ACCESS, this::setDashboardAccess));
@@ -326,6 +331,33 @@ final class GroupScreen {
         (group, remedies) -> group.upgrade(remedies.file == null ? file : remedies.file));
   }
 
+  /// A restore and a recovery show their plans themselves.
+  private void manageData() throws IOException {
+    List<Text> entries = List.of(Text.BACKUP, Text.RESTORE, Text.RECOVER, Text.BACK);
+    switch (dialogs.choose(title(files.name(), Text.DATA), List.of(), entries)) {
+      case BACKUP -> change(files.name(), Text.BACKUP, (group, _) -> group.backUp(null));
+      case RESTORE -> restore();
+      default ->
+          change(
+              files.name(),
+              Text.RECOVER,
+              (group, remedies) -> group.recover(remedies.lost, remedies.force));
+    }
+  }
+
+  private void restore() throws IOException {
+    Path file = new Form(dialogs, title(files.name(), Text.RESTORE)).backup(files);
+    change(
+        files.name(),
+        Text.RESTORE,
+        (group, remedies) -> {
+          String passphrase =
+              remedies.passphrase == null ? null : PassphraseOption.read(remedies.passphrase);
+          var backup = new Backup(file, new Backup.Passphrase(passphrase));
+          group.restore(backup, remedies.lost, remedies.force);
+        });
+  }
+
   private void remove(String name) throws IOException {
     int count = instances().size();
     if (count == 1) {
@@ -381,7 +413,7 @@ final class GroupScreen {
   private final class Job {
     private final String title;
     private final Change change;
-    private Remedies remedies = new Remedies(false, null);
+    private Remedies remedies = new Remedies(false, null, List.of(), null);
 
     Job(String title, Change change) {
       this.title = title;
@@ -428,7 +460,13 @@ final class GroupScreen {
     private void askHowToGoOn(List<Row> rows, String failure) throws IOException {
       List<Text> ways = new ArrayList<>(List.of(Text.RETRY, Text.BACK));
       if (failure.contains("add --force")) {
-        ways.add(Text.FORCE);
+        ways.add(failure.contains("gone for good") ? Text.FORCE : Text.CONTINUE_ANYWAY);
+      }
+      if (failure.contains("add --lost") || failure.contains("of --lost")) {
+        ways.add(Text.NAME_LOST);
+      }
+      if (failure.contains("--passphrase-file")) {
+        ways.add(Text.GIVE_PASSPHRASE);
       }
       if (failure.contains("--package")) {
         ways.add(Text.GIVE_PACKAGE);
@@ -444,10 +482,14 @@ final class GroupScreen {
       }
       remedies =
           new Remedies(
-              way == Text.FORCE,
+              way == Text.FORCE || way == Text.CONTINUE_ANYWAY,
               way == Text.GIVE_PACKAGE
                   ? dialogs.askPath(title, Text.ASK_PACKAGE, false)
-                  : remedies.file);
+                  : remedies.file,
+              way == Text.NAME_LOST ? new Form(dialogs, title).lostInstances() : remedies.lost,
+              way == Text.GIVE_PASSPHRASE
+                  ? dialogs.askPath(title, Text.ASK_PASSPHRASE, false)
+                  : remedies.passphrase);
     }
   }
 

@@ -60,6 +60,11 @@ final class Phrases {
       accept clients again | accepter de nouveau les clients | volver a aceptar clientes
       move its clients to the other nodes | envoyer ses clients aux autres | enviar sus clientes a las demás
       back up the data to %s | sauvegarder les données dans %s | guardar una copia de los datos en %s
+      verify the backup and its key | vérifier la sauvegarde et sa clé | verificar la copia y su clave
+      move its data to %s | déplacer ses données dans %s | mover sus datos a %s
+      put the backup in place | mettre la sauvegarde en place | poner la copia en su lugar
+      recover its data | récupérer ses données | recuperar sus datos
+      replace the cluster's CA | remplacer l'AC du cluster | sustituir la CA del clúster
       roll back to the previous release | revenir à l'état précédent | volver al estado anterior
       stop, uninstall, and delete %s | arrêter, désinstaller et supprimer %s | detener, desinstalar y borrar %s
       delete the group's file, keys and backups | supprimer le fichier, les clés et les sauvegardes du groupe | borrar el archivo, las claves y las copias del grupo

@@ -150,6 +150,38 @@ enum Text {
   ADD("Add instances", "Ajouter des instances", "Añadir instancias"),
   INSTALL("Install or repair", "Installer ou réparer", "Instalar o reparar"),
   UPGRADE("Upgrade the group", "Mettre à jour le groupe", "Actualizar el grupo"),
+  DATA(
+      "Back up, restore or recover",
+      "Sauvegarder, restaurer ou récupérer",
+      "Guardar, restaurar o recuperar"),
+  BACKUP("Take a backup", "Faire une sauvegarde", "Hacer una copia de seguridad"),
+  RESTORE("Restore a backup", "Restaurer une sauvegarde", "Restaurar una copia de seguridad"),
+  RECOVER(
+      "Recover after losing most hosts",
+      "Récupérer après la perte de la plupart des hôtes",
+      "Recuperar tras perder la mayoría de los servidores"),
+  ASK_BACKUP("Which backup?", "Quelle sauvegarde ?", "¿Qué copia de seguridad?"),
+  OTHER_FILE("Another file", "Un autre fichier", "Otro archivo"),
+  ASK_PASSPHRASE(
+      "Which file contains the passphrase of the backup?",
+      "Quel fichier contient la phrase secrète de la sauvegarde ?",
+      "¿Qué archivo contiene la frase de contraseña de la copia?"),
+  GIVE_PASSPHRASE(
+      "Specify the passphrase (--passphrase-file)",
+      "Indiquer la phrase secrète (--passphrase-file)",
+      "Indicar la frase de contraseña (--passphrase-file)"),
+  NAME_LOST(
+      "Name the lost instances (--lost)",
+      "Indiquer les instances perdues (--lost)",
+      "Indicar las instancias perdidas (--lost)"),
+  ASK_LOST(
+      "Which instances are lost for good? Type their names.",
+      "Quelles instances sont définitivement perdues ? Tapez leurs noms.",
+      "¿Qué instancias se han perdido para siempre? Escriba sus nombres."),
+  CONTINUE_ANYWAY(
+      "Continue anyway (--force)",
+      "Continuer quand même (--force)",
+      "Continuar de todos modos (--force)"),
   DESTROY("Destroy the group", "Détruire le groupe", "Destruir el grupo"),
   DASHBOARD("Open the dashboard", "Ouvrir le tableau de bord", "Abrir el panel"),
   DASHBOARD_ACCESS("Dashboard access", "Accès au tableau de bord", "Acceso al panel"),

@@ -1,0 +1,223 @@
+package io.relais.manager;
+
+import static io.relais.manager.Survivors.names;
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Prepares the hosts for a new cluster: one gets the data of a backup or of the newest survivor,
+/// and the others move their data aside. A [Deployment] then starts the nodes.
+///
+/// After an interruption, it begins again. That loses nothing, because it never deletes data, and
+/// because the node with the newest data keeps it.
+///
+/// Owner: the thread of the command.
+final class Rebuild {
+  private final GroupFiles files;
+  private final Survivors survivors;
+  private final List<Installation> nodes;
+  private final Deployment deployment;
+  private final Steps steps;
+  private final Secrets secrets;
+
+  /// @param deployment of the group without its lost instances
+  Rebuild(
+      GroupFiles files, Survivors survivors, Deployment deployment, Steps steps, Secrets secrets) {
+    this.files = files;
+    this.survivors = survivors;
+    this.nodes = survivors.reached();
+    this.deployment = deployment;
+    this.steps = steps;
+    this.secrets = secrets;
+  }
+
+  // ---- restore
+
+  /// Changes nothing.
+  void approveRestore(Backup backup) throws IOException {
+    approve(
+        List.of(
+            "The manager will:",
+            "  verify %s and its key on %s".formatted(backup.file(), nodes.getFirst().name()),
+            "  stop " + names(nodes, ", "),
+            "  move their data aside, into " + nodes.getFirst().data + "/before-restore-TIME"),
+        !survivors.lost().isEmpty(),
+        "  start them with the data of the backup",
+        "Messages, sessions and users that are newer than the backup will be gone from the broker.");
+  }
+
+  void restore(Backup backup) throws IOException {
+    Installation first = nodes.getFirst();
+    deployment.installPackages();
+    steps.step(first, "verify the backup and its key", () -> stage(backup, first));
+    suspendAll(RebuildProgress.RESTORE);
+    setAside(nodes, "before-restore-");
+    steps.step(first, "put the backup in place", () -> first.call("use_backup"));
+    if (!survivors.lost().isEmpty()) {
+      replaceAuthority();
+    }
+  }
+
+  private void stage(Backup backup, Installation node) throws IOException {
+    String passphrase = "";
+    String keys = "";
+    switch (backup.key()) {
+      case Backup.Passphrase(String text) ->
+          passphrase = text == null ? secrets.backupPassphrase() : text;
+      case Backup.NodeKeys(List<String> given) -> keys = String.join("\n", given);
+      case Backup.NoKey _ -> {}
+    }
+    String output;
+    try {
+      output = node.callOnData(backup.file(), "stage_backup", packageId(node), passphrase, keys);
+    } catch (IOException e) {
+      String reason =
+          String.valueOf(e.getMessage()).replaceAll("(?m)^relais: |\\. Everything else was.*", "");
+      boolean isAboutKey = reason.matches("(?is).*(passphrase|\\bkeys?\\b).*");
+      throw new IOException(
+          reason
+              + "\nNo data was replaced."
+              + (isAboutKey
+                  ? " Give the backup's --passphrase-file or --key-file. With --without-key, you must enter the stored secrets again"
+                  : ""),
+          e);
+    }
+    if (output.contains("encryption key is missing")) {
+      steps.dialog.tell(
+          "warning: the stored secrets cannot be read without their key; the secrets-missing alarm will list them");
+    }
+  }
+
+  // ---- recover
+
+  /// Changes nothing.
+  void approveRecovery() throws IOException {
+    if (withData().isEmpty()) {
+      throw noData();
+    }
+    approve(
+        List.of(
+            "The manager will:",
+            "  stop " + names(nodes, ", "),
+            "  continue with the newest data of " + names(withData(), ", "),
+            "  keep the old data in " + nodes.getFirst().data + "/before-recovery-TIME"),
+        true,
+        "  start a new cluster of " + names(nodes, ", "),
+        survivors.lost().isEmpty()
+            ? "Data that none of these instances has will be lost."
+            : "Data that only %s had will be lost.".formatted(names(survivors.lost(), " or ")));
+  }
+
+  private List<Installation> withData() {
+    return nodes.stream().filter(node -> node.seen().joined()).toList();
+  }
+
+  private static IOException noData() {
+    return new IOException(
+        "No reachable instance has usable data of a cluster; run `relais manager restore` with a backup");
+  }
+
+  /// @param force whether to continue without the data of a node that cannot be recovered
+  void recover(boolean force) throws IOException {
+    deployment.installPackages();
+    deployment.writeConfigurations();
+    suspendAll(RebuildProgress.RECOVER);
+    Map<Installation, RecoveredData> recovered = new ConcurrentHashMap<>();
+    steps.each(
+        withData(),
+        node -> steps.step(node, "recover its data", () -> recover(node, force, recovered)));
+    Installation newest =
+        nodes.stream()
+            .filter(recovered::containsKey)
+            .max(
+                Comparator.comparing(
+                    node -> requireNonNull(recovered.get(node)), RecoveredData.BY_AGE))
+            .orElseThrow(Rebuild::noData);
+    RecoveredData data = requireNonNull(recovered.get(newest));
+    steps.dialog.tell("%s has the newest data, from %s.".formatted(newest.name(), data.logTime()));
+    data.notes().forEach(note -> steps.dialog.tell("warning: " + newest.name() + ": " + note));
+    setAside(nodes.stream().filter(node -> node != newest).toList(), "before-recovery-");
+    replaceAuthority();
+  }
+
+  private void recover(Installation node, boolean force, Map<Installation, RecoveredData> recovered)
+      throws IOException {
+    String output =
+        node.callOnData(null, "recover_data", packageId(node), deployment.release(node).id());
+    if (output.startsWith("recovered\n")) {
+      recovered.put(node, RecoveredData.parse(output));
+      return;
+    }
+    String reason = output.replaceFirst("^failed\n(relais: )?", "");
+    if (!force && !reason.contains("has no cluster data")) {
+      throw new IOException(
+          reason + "\nTo continue without the data of this instance, add --force");
+    }
+    steps.dialog.tell("warning: " + node.name() + ": " + reason);
+  }
+
+  // ---- for both
+
+  private void approve(List<String> first, boolean replacesAuthority, String last, String loss)
+      throws IOException {
+    List<String> plan = new ArrayList<>(first);
+    if (!survivors.lost().isEmpty()) {
+      plan.add("  remove %s from the group".formatted(names(survivors.lost(), ", ")));
+    }
+    if (replacesAuthority) {
+      plan.add("  replace the cluster's CA");
+    }
+    plan.addAll(List.of(last, loss));
+    plan.addAll(survivors.warning());
+    if (steps.isDry) {
+      plan.forEach(steps.dialog::tell);
+    } else if (steps.dialog.approves(plan)) {
+      plan.forEach(steps::log);
+    } else {
+      throw new PlanDeclinedException();
+    }
+  }
+
+  private String packageId(Installation node) {
+    return deployment.release(node).packageId();
+  }
+
+  private void suspendAll(RebuildProgress progress) throws IOException {
+    steps.each(
+        nodes,
+        node ->
+            steps.step(
+                node,
+                "stop",
+                () -> {
+                  node.stop();
+                  node.call("suspend_node");
+                }));
+    progress.write(files);
+  }
+
+  private void setAside(List<Installation> some, String prefix) throws IOException {
+    String folder =
+        prefix + Backups.timestamp() + "-" + UUID.randomUUID().toString().substring(0, 4);
+    steps.each(
+        some,
+        node ->
+            steps.step(
+                node,
+                "move its data to " + node.data + "/" + folder,
+                () -> node.call("set_aside", folder)));
+  }
+
+  /// The nodes of lost hosts can then no longer connect to the cluster.
+  private void replaceAuthority() throws IOException {
+    steps.step(
+        "replace the cluster's CA",
+        () -> secrets.discardAuthority(nodes.stream().map(Installation::name).toList()));
+  }
+}

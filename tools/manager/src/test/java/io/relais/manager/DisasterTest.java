@@ -1,0 +1,230 @@
+package io.relais.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// Backups, restores and recoveries.
+@Tag("modules")
+class DisasterTest {
+  private static final Backup.Key OWN_KEY = new Backup.Passphrase(null);
+
+  @RegisterExtension final User user = new User();
+
+  private static User.Command recover(String... lost) {
+    return group -> group.recover(List.of(lost), false);
+  }
+
+  private static User.Command restore(Path file, Backup.Key key, String... lost) {
+    return group -> group.restore(new Backup(file, key), List.of(lost), false);
+  }
+
+  private Path backUp() throws IOException {
+    Path file = user.folder.resolve("backup.zip");
+    user.runs(group -> group.backUp(file));
+    return file;
+  }
+
+  private void destroy(String... hosts) {
+    Stream.of(hosts).map(user::host).forEach(FakeHost::destroy);
+  }
+
+  private List<Integer> messagesOn(String... hosts) {
+    return Stream.of(hosts).map(host -> user.host(host).messages).toList();
+  }
+
+  @Test
+  void a_backup_needs_neither_sudo_nor_all_hosts_and_outlasts_automatic_ones() throws IOException {
+    user.installs("a", "b", "c");
+    user.host("a").isReachable = false;
+    user.host("b").allowsSudo = false;
+
+    assertThat(user.runs(group -> group.backUp(null))).contains("lyon-2: back up the data");
+
+    Path manual = user.backups().getFirst();
+    user.host("a").isReachable = true;
+    user.host("b").allowsSudo = true;
+    for (int i = 0; i < 4; i++) {
+      Files.createFile(manual.resolveSibling("2020-01-0" + i + "T00-00-00Z.zip"));
+    }
+    user.runs(user.upgrade("2.0"));
+    assertThat(user.backups()).hasSize(4).contains(manual);
+  }
+
+  @Test
+  void a_backup_without_a_majority_warns_and_one_of_a_stopped_group_fails() throws IOException {
+    user.installs("a", "b", "c");
+    destroy("a", "b");
+
+    assertThat(user.runs(group -> group.backUp(null))).contains("may lack the newest data");
+    user.runs(group -> group.stop(List.of("lyon-3")));
+    assertThat(user.fails(group -> group.backUp(null))).contains("No instance responds");
+  }
+
+  @Test
+  void a_restore_moves_the_data_of_all_nodes_aside() throws IOException {
+    user.installs("a", "b", "c");
+    user.nodes.acknowledgeMessage();
+    Path backup = backUp();
+    user.nodes.acknowledgeMessage();
+    assertThat(user.plans(restore(backup, OWN_KEY))).contains("move their data aside");
+
+    String said = user.runs(restore(backup, OWN_KEY));
+
+    assertThat(said).containsSubsequence("verify the backup", "lyon-1: stop", "test message");
+    assertThat(messagesOn("a", "b", "c")).containsOnly(1);
+    assertThat(user.host("c").setAside).containsExactly(2);
+    assertThat(user.states()).containsOnly("running");
+  }
+
+  @Test
+  void a_wrong_file_or_passphrase_or_a_declined_plan_stops_no_node() throws IOException {
+    user.installs("a", "b", "c");
+    Path backup = backUp();
+
+    assertThat(user.fails(restore(user.files.file(), OWN_KEY))).contains("not a backup");
+    assertThat(user.fails(restore(user.folder, OWN_KEY))).contains("not a readable file");
+    assertThat(user.fails(restore(backup, new Backup.Passphrase("guess"))))
+        .contains("passphrase is wrong", "--without-key");
+    user.agrees = false;
+    assertThat(user.fails(restore(backup, OWN_KEY))).contains("was not applied");
+
+    assertThat(user.states()).containsOnly("running");
+    assertThat(user.host("a").starts).isEqualTo(1);
+    user.agrees = true;
+    assertThat(user.runs(restore(backup, new Backup.NoKey()))).contains("secrets cannot be read");
+  }
+
+  @Test
+  void a_restore_installs_hosts_that_were_wiped_and_drops_lost_ones() throws IOException {
+    user.installs("a", "b", "c");
+    user.nodes.acknowledgeMessage();
+    Path backup = backUp();
+    String authority = user.host("a").file("authority.crt");
+    user.host("a").wipe();
+    user.host("b").wipe();
+    destroy("c");
+    assertThat(user.fails(restore(backup, OWN_KEY))).contains("add --lost lyon-3");
+
+    user.runs(restore(backup, OWN_KEY, "root@c"));
+
+    assertThat(user.names()).containsExactly("lyon-1", "lyon-2");
+    assertThat(messagesOn("a", "b")).containsOnly(1);
+    assertThat(user.host("a").file("authority.crt")).doesNotContain(authority);
+  }
+
+  @Test
+  void no_other_command_starts_nodes_until_an_interrupted_restore_is_repeated() throws IOException {
+    user.installs("a", "b", "c");
+    user.nodes.acknowledgeMessage();
+    Path backup = backUp();
+    user.kills(restore(backup, OWN_KEY), "lyon-1: put the backup in place");
+
+    for (User.Command other :
+        List.of(ManagedGroup::apply, group -> group.start(List.of()), User.add("d"), recover())) {
+      assertThat(user.fails(other)).contains("`relais manager restore` has not finished");
+    }
+    user.runs(restore(backup, OWN_KEY));
+
+    assertThat(messagesOn("a", "b", "c")).containsOnly(1);
+  }
+
+  @Test
+  void a_recovery_continues_with_the_newest_survivor_and_a_new_ca() throws IOException {
+    user.installs("a", "b", "c", "d", "e");
+    String authority = user.host("a").file("authority.crt");
+    user.runs(group -> group.stop(List.of("lyon-1")));
+    user.nodes.acknowledgeMessage();
+    destroy("c", "d", "e");
+
+    String said = user.runs(recover("lyon-3", "d", "root@e"));
+
+    assertThat(said).contains("lyon-2 has the newest data", "could serve old data");
+    assertThat(messagesOn("a", "b")).containsOnly(1);
+    assertThat(user.host("a").setAside).containsExactly(0);
+    assertThat(user.host("b").file("authority.crt")).doesNotContain(authority);
+    assertThat(user.host("b").listedMembers().propertyNames()).containsExactly("lyon-1", "lyon-2");
+    assertThat(user.states()).containsExactly("running", "running");
+  }
+
+  @Test
+  void a_later_entry_counts_more_than_a_longer_log() {
+    var formerLeader = new RecoveredData(Instant.ofEpochSecond(10), 500, List.of());
+    var follower = new RecoveredData(Instant.ofEpochSecond(12), 400, List.of());
+
+    assertThat(RecoveredData.BY_AGE.compare(formerLeader, follower)).isNegative();
+  }
+
+  @Test
+  void a_recovery_is_refused_while_a_majority_runs_even_behind_a_broken_ssh() throws IOException {
+    user.installs("a", "b", "c");
+    user.host("c").isReachable = false;
+    assertThat(user.fails(recover("lyon-3"))).contains("A majority of the instances is running");
+
+    user.runs(group -> group.stop(List.of("lyon-1")));
+    user.host("b").isReachable = false;
+
+    assertThat(user.fails(recover("lyon-2", "lyon-3")))
+        .contains("lyon-2 still accepts connections");
+  }
+
+  @Test
+  void a_recovery_needs_exactly_the_unreachable_instances_named() throws IOException {
+    user.installs("a", "b", "c");
+    destroy("b", "c");
+
+    assertThat(user.fails(recover())).contains("cannot reach b", "add --lost lyon-2,lyon-3");
+    assertThat(user.fails(recover("lyon-2"))).contains("add --lost lyon-2,lyon-3");
+    assertThat(user.fails(recover("lyon-2", "lyon3"))).contains("no instance 'lyon3'");
+    assertThat(user.fails(recover("a", "b", "c"))).contains("The host of lyon-1 responds");
+
+    assertThat(user.host("a").isRunning()).isTrue();
+  }
+
+  @Test
+  void only_force_skips_data_that_cannot_be_recovered() throws IOException {
+    user.installs("a", "b", "c");
+    user.runs(group -> group.stop(List.of()));
+    user.host("a").isDataCorrupt = true;
+    assertThat(user.fails(recover())).contains("lyon-1", "cannot be recovered", "add --force");
+
+    user.runs(group -> group.recover(List.of(), true));
+
+    assertThat(user.states()).containsExactly("running", "running", "running");
+  }
+
+  @Test
+  void hosts_that_return_during_a_recovery_contribute_their_newer_data() throws IOException {
+    user.installs("a", "b", "c");
+    user.runs(group -> group.stop(List.of("lyon-1")));
+    user.nodes.acknowledgeMessage();
+    destroy("b", "c");
+    user.kills(recover("b", "c"), "replace the cluster's CA");
+    user.host("b").isReachable = true;
+
+    user.runs(recover("c"));
+
+    assertThat(messagesOn("a", "b")).containsOnly(1);
+  }
+
+  @Test
+  void a_lost_host_that_returns_later_does_not_pass_for_a_new_instance() throws IOException {
+    user.installs("a", "b", "c");
+    destroy("b", "c");
+    user.runs(recover("b", "c"));
+    user.host("b").isReachable = true;
+
+    assertThat(user.fails(User.add("b"))).contains("already belongs to the instance lyon-2");
+    user.runs(User.add("d", "e"));
+
+    assertThat(user.names()).containsExactly("lyon-1", "lyon-4", "lyon-5");
+  }
+}
