@@ -339,8 +339,7 @@ public final class ManagedGroup implements AutoCloseable {
     // Hosts that come back in the middle of a recovery become part of it.
     if (progress != RebuildProgress.RECOVER && survivors.haveMajority(steps)) {
       if (progress != RebuildProgress.START || !survivors.lost().isEmpty()) {
-        throw new IOException(
-            "A majority of the instances is running, so there is nothing to recover. To replace a lost host, run `relais manager remove INSTANCE --force` and `relais manager add`");
+        throw new MajorityRunningException();
       }
       apply();
       return;

@@ -80,6 +80,7 @@ class ScreensTest {
         device.connect("device");
         user.until(screen -> assertThat(screen).containsPattern("single +1 "));
       }
+      backUpAndRestore(user);
       user.choose("relais-1");
       followTheLog(user);
 
@@ -101,6 +102,21 @@ class ScreensTest {
     try (ApiClient api = shell.api(Shell.find("(https?://127\\S+)", screen))) {
       api.signIn("admin", Shell.find("\n  ([0-9a-f]{20})\n", screen));
     }
+  }
+
+  private void backUpAndRestore(Tmux user) throws IOException {
+    user.choose("Back up, restore or recover");
+    user.choose("Take a backup");
+    user.choose("Continue");
+    user.choose("Back up, restore or recover");
+    user.choose("Restore a backup");
+    user.choose(Shell.find("> (relais-\\S+\\.zip)", user.shows("Another file")));
+    user.shows("move their data aside", "> Cancel");
+    user.choose("Run this plan");
+    user.shows("Finished.");
+    user.choose("Continue");
+    assertThat(shell.state.resolve("relais.d/instances/relais-1/data"))
+        .isDirectoryContaining("glob:**before-restore-*");
   }
 
   private void followTheLog(Tmux user) throws IOException {

@@ -1,11 +1,14 @@
 package io.relais.systemtests.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
 import io.relais.testkit.Commands;
 import io.relais.testkit.Hosts;
+import io.relais.testkit.MqttSocket;
 import io.relais.testkit.Packages;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
@@ -69,6 +72,67 @@ class SshGroupTest {
                     "pgrep -l java || true; find /etc /opt /usr/local /var/lib -name '*relais*'"))
             .isEmpty();
       }
+    }
+  }
+
+  @Test
+  void a_cluster_with_an_open_dashboard_is_backed_up_recovered_and_restored() throws IOException {
+    try (Hosts hosts = Hosts.start(3)) {
+      Hosts.Host a = hosts.host(0);
+      Hosts.Host b = hosts.host(1);
+      Hosts.Host c = hosts.host(2);
+      String all = "root@%s,root@%s,root@%s".formatted(a, b, c);
+      shell.works("create", "-i", hosts.key(), "--hosts", all, "--dashboard", "https");
+      shell.edit(text -> text + Shell.QUICK);
+      String installed = shell.works("install", "--package", Packages.archive());
+      String dashboard = "https://" + c + ":18083";
+      assertThat(installed).contains(dashboard).doesNotContain("FAILED");
+
+      String backup;
+      try (ApiClient api = shell.api(dashboard)) {
+        assertThatThrownBy(() -> api.signIn("admin", "public")).isInstanceOf(ApiFailure.class);
+        api.signIn("admin", Shell.find("password: (\\S+)", installed));
+        api.call(
+            "POST",
+            "/api/v1/users",
+            Map.of("username", Traffic.USER, "password", Traffic.PASSWORD));
+        try (MqttSocket sleeper = connectSleeper(c)) {
+          sleeper.subscribe("orders", 1).disconnect();
+        }
+        api.call("POST", "/api/v1/publish", Map.of("topic", "orders", "payload", "old", "qos", 1));
+        backup = Shell.find("The backup is (.*)", shell.works("backup"));
+        api.call("POST", "/api/v1/publish", Map.of("topic", "orders", "payload", "new", "qos", 1));
+      }
+      assertThat(shell.fails("recover", "--yes"))
+          .contains("A majority of the instances is running");
+
+      a.kill();
+      b.kill();
+      assertThat(shell.works("recover", "--lost", "lyon-1,lyon-2", "--yes"))
+          .contains("lyon-3 has the newest data", "could serve old data")
+          .doesNotContain("FAILED");
+      assertDelivered(c, "old", "new");
+
+      assertThat(shell.fails("restore", hosts.key(), "--yes")).contains("No data was replaced");
+      assertThat(shell.works("restore", backup, "--yes")).doesNotContain("FAILED");
+      assertDelivered(c, "old");
+      assertThat(c.run("ls -d /var/lib/relais/before-*/state").lines()).hasSize(2);
+    }
+  }
+
+  private static MqttSocket connectSleeper(Hosts.Host host) {
+    MqttSocket client = Shell.open(host + ":1883");
+    client.connect(
+        "sleeper", how -> how.persistent().username(Traffic.USER).password(Traffic.PASSWORD));
+    return client;
+  }
+
+  private static void assertDelivered(Hosts.Host host, String... payloads) {
+    try (MqttSocket sleeper = connectSleeper(host)) {
+      for (String payload : payloads) {
+        assertThat(MqttSocket.text(sleeper.receive())).isEqualTo(payload);
+      }
+      sleeper.expectSilence();
     }
   }
 
@@ -197,6 +261,8 @@ class SshGroupTest {
       assertThat(host.run("apt-mark showhold")).isEmpty();
       assertThat(host.run("docker ps --format '{{.Names}}'")).isEqualTo("relais");
       assertThat(host.run("relais --version")).contains(Packages.version());
+      String backup = Shell.find("The backup is (.*)", shell.works("backup"));
+      assertThat(shell.works("restore", backup, "--yes")).doesNotContain("FAILED");
       shell.edit(text -> text.replace("TieredStopAtLevel=1", "+NoSuchOption"));
       assertThat(shell.fails("apply"))
           .contains("Unrecognized VM option", "running again on lyon-1");

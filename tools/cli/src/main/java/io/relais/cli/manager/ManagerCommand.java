@@ -15,6 +15,7 @@ import io.relais.manager.GroupStatus;
 import io.relais.manager.Home;
 import io.relais.manager.Instance;
 import io.relais.manager.InvalidInputException;
+import io.relais.manager.MajorityRunningException;
 import io.relais.manager.ManagedGroup;
 import io.relais.manager.PlanDeclinedException;
 import io.relais.manager.Programs;
@@ -607,7 +608,7 @@ public final class ManagerCommand implements Callable<Integer> {
     } catch (PlanDeclinedException e) {
       throw new IOException(
           e.getMessage() + advice() + (Terminal.console() == null ? " --yes" : ""), e);
-    } catch (GroupBusy | FileSystemException e) {
+    } catch (GroupBusy | MajorityRunningException | FileSystemException e) {
       throw e;
     } catch (IOException | ApiFailure e) {
       if (options.dryRun) {
