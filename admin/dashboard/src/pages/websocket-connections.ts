@@ -1,5 +1,6 @@
 import { effect, signal, untracked } from "@preact/signals";
 import type { IClientOptions, IConnackPacket, IPublishPacket, MqttClient } from "mqtt";
+import { openMqttSocket } from "../api/mqtt-relay";
 import { ended, session } from "../api/session";
 import { payloadBase64, payloadText } from "../ui/Payload";
 import { type Draft, draftBytes, EMPTY_DRAFT } from "./message-form";
@@ -196,6 +197,7 @@ export class Connection {
       queueQoSZero: false,
       // The other kind runs in a worker out of a text, which the content security policy does not allow.
       timerVariant: "native",
+      createWebsocket: (url) => openMqttSocket(url),
       ...(is5 && sessionExpiry ? { properties: { sessionExpiryInterval: Number(sessionExpiry) } } : {}),
       ...(will
         ? {

@@ -3,6 +3,8 @@ import { Cable, Pencil, Plug, Plus, Trash2, Unplug } from "lucide";
 import { webSocketUrls } from "../api/addresses";
 import { call } from "../api/call";
 import { isHere } from "../api/cluster";
+import { relayUrl } from "../api/mqtt-relay";
+import { may } from "../api/session";
 import { useAsked } from "../api/use";
 import { query, setQuery } from "../route";
 import { t } from "../text";
@@ -16,7 +18,8 @@ import "./websocket.css";
 export default function Websocket() {
   const words = t().websocket;
   const listeners = useAsked((signal) => call("GET /listeners", { query: { limit: 100 }, signal }), []);
-  const urls = listeners.data && webSocketUrls(listeners.data.items.filter(isHere));
+  const direct = listeners.data && webSocketUrls(listeners.data.items.filter(isHere));
+  const urls = direct?.length && may("operator") ? [...direct, relayUrl()] : direct;
   const [making, setMaking] = useState(false);
   const all = connections.value;
   const shown = all.find((one) => one.id === query("connection")) ?? all[0];

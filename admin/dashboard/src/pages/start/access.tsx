@@ -2,6 +2,7 @@ import { effect, signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { isLoopback, webSocketUrls } from "../../api/addresses";
 import { isHere } from "../../api/cluster";
+import { leadsTo, openMqttSocket, relayUrl } from "../../api/mqtt-relay";
 import { may, session } from "../../api/session";
 import type { Listener } from "../../api/types";
 import { t } from "../../text";
@@ -9,20 +10,42 @@ import { Button, Notice, TextField } from "../../ui";
 import { Snippet } from "../snippet";
 import type { Access, Trouble } from "./device";
 
+type Entered = Omit<Access, "sockets">;
+
 /** What the user entered. It is never saved, and the dashboard's own token never reaches MQTT. */
-const entered = signal<Access | null>(null);
+const entered = signal<Entered | null>(null);
+
+/** Whether each address leads to this broker. */
+const probes = new Map<string, Promise<boolean>>();
 
 effect(() => {
   if (session.value === null) {
     entered.value = null;
+    probes.clear();
   }
 });
 
-/** Without a listener that fits, the address is that of a proxy in front of the dashboard. */
+/**
+ * Without a listener that fits, the address is that of a proxy in front of the dashboard. If the address does not lead
+ * to this broker, an operator's connections go through the dashboard's port.
+ */
 export function accessTo(listeners: readonly Listener[]): Access {
-  const url =
-    webSocketUrls(listeners.filter(isHere).filter(isReachable))[0] ?? `${location.origin.replace("http", "ws")}/mqtt`;
-  return entered.value ?? { url, username: "", password: "" };
+  const web = listeners.filter((one) => isHere(one) && one.transport.endsWith("websocket"));
+  const usual = webSocketUrls(web.filter(isReachable))[0] ?? `${location.origin.replace("http", "ws")}/mqtt`;
+  const { url, username, password } = entered.value ?? { url: usual, username: "", password: "" };
+  const direct = (): WebSocket => openMqttSocket(url);
+  const sockets = async (): Promise<(() => WebSocket)[]> => {
+    if (!may("operator") || web.length === 0) {
+      return [direct];
+    }
+    if (!probes.has(url)) {
+      probes.set(url, leadsTo(url, [...new Set(listeners.map((one) => one.node))]));
+    }
+    const relayed = (): WebSocket => openMqttSocket(relayUrl());
+    // A proxy may serve the address without passing the probe on.
+    return (await probes.get(url)) ? [direct, relayed] : [relayed, direct];
+  };
+  return { url, username, password, sockets };
 }
 
 function isReachable(listener: Listener): boolean {
@@ -45,7 +68,7 @@ export function Obstacle({
   onRetry(): void;
 }) {
   const words = t().start;
-  const [access, setAccess] = useState(accessTo(listeners));
+  const [access, setAccess] = useState<Entered>(accessTo(listeners));
   const web = listeners.filter((one) => isHere(one) && one.transport.endsWith("websocket"));
   const needsTls = location.protocol === "https:" && !web.some((one) => one.transport === "secure-websocket");
   const cause =
@@ -56,7 +79,7 @@ export function Obstacle({
         : web.length === 0
           ? "noListener"
           : "loopback";
-  const field = (key: keyof Access) => ({
+  const field = (key: keyof Entered) => ({
     value: access[key],
     onInput: (value: string) => setAccess({ ...access, [key]: value }),
   });
@@ -67,6 +90,7 @@ export function Obstacle({
       onSubmit={(event) => {
         event.preventDefault();
         entered.value = access;
+        probes.clear();
         onRetry();
       }}
     >
@@ -74,6 +98,9 @@ export function Obstacle({
         <p>{words.obstacles[cause]}</p>
         {of.code !== undefined && (
           <p>{t().websocket.troubleSaid(t().websocket.reasons[of.code] ?? `0x${of.code.toString(16)}`)}</p>
+        )}
+        {of.kind === "unreachable" && web.length > 0 && (
+          <p>{may("operator") ? words.relayFailed : words.relayNeedsOperator}</p>
         )}
         {rules && <p>{words.ruleNeeded(`${name}/#`)}</p>}
       </Notice>

@@ -5,7 +5,8 @@ const PATIENCE_MILLIS = 15_000;
 const PING_MILLIS = 5_000;
 const INBOX_MAX = 20;
 
-export type Access = Login & { url: string };
+/** `sockets` gives the ways to open a connection, in the order in which to try them. */
+export type Access = Login & { url: string; sockets(): Promise<readonly (() => WebSocket)[]> };
 
 /** Why a device cannot continue. `code` is the broker's reason code. */
 export class Trouble extends Error {
@@ -63,12 +64,7 @@ export class Device {
   }
 
   async connect(how: Connecting = {}): Promise<void> {
-    if (this.#removed) {
-      throw new Trouble("closed");
-    }
-    this.#trouble = null;
-    const socket = this.#open();
-    await this.#until(() => socket.readyState === WebSocket.OPEN, "unreachable");
+    await this.#openFirst(await this.#access.sockets());
     await this.#ask({ type: "CONNECT", ...how });
     this.#hasSession = how.persistent ?? false;
     this.connected.value = true;
@@ -138,10 +134,26 @@ export class Device {
     }
   }
 
-  #open(): WebSocket {
+  async #openFirst([first, ...others]: readonly (() => WebSocket)[]): Promise<void> {
+    if (this.#removed || !first) {
+      throw new Trouble(this.#removed ? "closed" : "unreachable");
+    }
+    this.#trouble = null;
+    try {
+      const socket = this.#open(first);
+      await this.#until(() => socket.readyState === WebSocket.OPEN, "unreachable");
+    } catch (error) {
+      if (troubleOf(error).kind !== "unreachable") {
+        throw error;
+      }
+      await this.#openFirst(others);
+    }
+  }
+
+  #open(create: () => WebSocket): WebSocket {
     let socket: WebSocket;
     try {
-      socket = this.#socket = new WebSocket(this.#access.url, "mqtt");
+      socket = this.#socket = create();
     } catch {
       throw new Trouble("unreachable"); // not a URL, or one that the browser forbids
     }

@@ -33,6 +33,9 @@ export const start = {
     silent:
       "An expected packet did not arrive. The message may have expired during a long pause, or a rule may block or rewrite its topic.",
   },
+  relayFailed:
+    "The connection through the dashboard’s own port has failed too. A reverse proxy must forward the Upgrade, Connection and Host headers.",
+  relayNeedsOperator: "With the operator role, this page can connect through the dashboard’s own port instead.",
   ruleNeeded: (filter: string) =>
     `Enter a user that may publish and subscribe to ${filter}, or ask for a rule that allows it.`,
   url: "WebSocket address",

@@ -35,6 +35,9 @@ export const start: typeof English = {
     silent:
       "No llegó un paquete esperado. El mensaje pudo caducar durante una pausa larga, o una regla bloquea o reescribe su topic.",
   },
+  relayFailed:
+    "La conexión por el puerto del panel también ha fallado. Un proxy inverso debe reenviar las cabeceras Upgrade, Connection y Host.",
+  relayNeedsOperator: "Con el rol de operador, esta página puede conectarse por el puerto del panel.",
   ruleNeeded: (filter: string) =>
     `Introduzca un usuario que pueda publicar y suscribirse en ${filter}, o pida una regla que lo permita.`,
   url: "Dirección WebSocket",

@@ -35,6 +35,9 @@ export const start: typeof English = {
     silent:
       "Un paquet attendu n’est pas arrivé. Le message a pu expirer pendant une longue pause, ou une règle bloque ou réécrit son topic.",
   },
+  relayFailed:
+    "La connexion par le port du tableau de bord a échoué aussi. Un proxy inverse doit transmettre les en-têtes Upgrade, Connection et Host.",
+  relayNeedsOperator: "Avec le rôle opérateur, cette page peut passer par le port du tableau de bord.",
   ruleNeeded: (filter: string) =>
     `Saisissez un utilisateur autorisé à publier et à s’abonner sur ${filter}, ou demandez une règle qui le permet.`,
   url: "Adresse WebSocket",

@@ -16,6 +16,7 @@ import io.relais.admin.calls.ExplainCalls;
 import io.relais.admin.calls.InsightCalls;
 import io.relais.admin.calls.MessageCalls;
 import io.relais.admin.calls.MetricsCalls;
+import io.relais.admin.calls.MqttRelayCalls;
 import io.relais.admin.calls.NodeCalls;
 import io.relais.admin.calls.PastMessageCalls;
 import io.relais.admin.calls.PluginCalls;
@@ -175,7 +176,8 @@ public final class AdminServer implements AdminListener {
             new Measures(broker, node.clock()),
             List.of(topics, queues, members, watches),
             node.clock());
-    serve(routes(watches, topics, loopback && settings.password() == null), proxies, dashboard);
+    boolean knownPassword = loopback && settings.password() == null;
+    serve(routes(watches, topics, proxies, knownPassword), proxies, dashboard);
 
     var unused = timer.scheduleWithFixedDelay(this::sweepTraces, 1, 1, TimeUnit.HOURS);
     pulse.start();
@@ -192,7 +194,8 @@ public final class AdminServer implements AdminListener {
   }
 
   /// The calls of the kernel, and then those of the features.
-  private Operations routes(RemoteWatches watches, TopicWatch topics, boolean knownPassword) {
+  private Operations routes(
+      RemoteWatches watches, TopicWatch topics, TrustedProxies proxies, boolean knownPassword) {
     AuditLog audit = node.api().audit();
     NodeRpc questions = node.api().questions();
     List<MessageInspector> inspectors = node.features().all(MessageInspector.class);
@@ -204,6 +207,7 @@ public final class AdminServer implements AdminListener {
     new ClientCalls(broker, audit).addTo(operations);
     new DeviceCalls(broker, audit, questions).addTo(operations);
     new MessageCalls(broker, audit, audience, inspectors).addTo(operations);
+    new MqttRelayCalls(node::openListeners, proxies::clientOf).addTo(operations);
     new AccessCalls(
             broker, accounts, tokens, new Scopes(operations.all()), node.controls().rules(), audit)
         .addTo(operations);

@@ -1,8 +1,11 @@
 package io.relais.admin;
 
 import io.relais.broker.access.AddressRange;
+import io.relais.broker.access.Forwarding;
 import io.relais.rest.http.Exchange;
 import io.relais.server.config.AdminConfiguration;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,22 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
   }
 
   private boolean sent(Exchange exchange) {
-    return networks.stream().anyMatch(one -> one.contains(exchange.getRemoteAddress()));
+    return isTrusted(exchange.getRemoteAddress());
+  }
+
+  private boolean isTrusted(InetSocketAddress address) {
+    return networks.stream().anyMatch(one -> one.contains(address));
+  }
+
+  /// The address that a trusted proxy reports, or else that of the connection.
+  InetSocketAddress clientOf(Exchange exchange) {
+    InetAddress reported =
+        sent(exchange)
+            ? Forwarding.client(
+                name -> exchange.getRequestHeaders().getOrDefault(name, List.of()),
+                hop -> isTrusted(new InetSocketAddress(hop, 0)))
+            : null;
+    return reported == null ? exchange.getRemoteAddress() : new InetSocketAddress(reported, 0);
   }
 
   /// Lets the request have the host that the browser has asked for.

@@ -275,6 +275,7 @@ public final class Broker implements AutoCloseable {
             listenerCounters,
             refusals,
             () -> holdsClients));
+    listener.listener().identifyAs(services.store().node());
     listeners.add(listener);
     return listener;
   }

@@ -2,7 +2,9 @@ package io.relais.broker;
 
 import io.relais.broker.listener.Listener;
 import io.relais.broker.listener.ListenerSettings;
+import io.relais.broker.listener.RelayedClient;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -57,6 +59,12 @@ public final class OpenListener {
   /// See [Listener#setAccepting].
   public void setAccepting(boolean accepts) throws IOException {
     listener().setAccepting(accepts);
+  }
+
+  /// See [Listener#connectRelay].
+  public void connectRelay(Socket socket, RelayedClient client)
+      throws IOException, InterruptedException {
+    listener().connectRelay(socket, client);
   }
 
   public ListenerSettings settings() {

@@ -75,6 +75,10 @@ final class Listeners {
     return open.stream().map(Open::serving).toList();
   }
 
+  List<OpenListener> handles() {
+    return open.stream().map(Open::handle).toList();
+  }
+
   /// Opens or closes the ports of the listeners with `only-when-ready`. Any thread that may wait.
   ///
   /// @return when to call this again

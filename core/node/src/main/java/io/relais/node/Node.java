@@ -3,6 +3,7 @@ package io.relais.node;
 import io.relais.api.Listener;
 import io.relais.broker.Administration;
 import io.relais.broker.Broker;
+import io.relais.broker.OpenListener;
 import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.DecoySalts;
 import io.relais.broker.access.Passwords;
@@ -472,6 +473,10 @@ public final class Node implements ListenerStatus, AutoCloseable {
     return serving().stream()
         .map(one -> one.toApi(broker.administration().store().node()))
         .toList();
+  }
+
+  public List<OpenListener> openListeners() {
+    return listeners.handles();
   }
 
   /// Disconnects the clients and stops. A node of a cluster drains first. This takes a few seconds

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ public final class ApiRouter implements WebServer.Handler {
   private static final int HEAP_PART_OF_ANSWERS = 8;
   private static final int QUERY_CHARS_MAX = 8_192;
   private static final String SCHEME = "Bearer ";
+  private static final String TOKEN_PROTOCOL = "bearer.";
 
   private final List<Operation> operations;
   private final CallForwarder nodes;
@@ -363,11 +365,19 @@ public final class ApiRouter implements WebServer.Handler {
     }
   }
 
-  /// The token in the header `Authorization: Bearer`; null if it is missing.
+  /// The token in the header `Authorization: Bearer`; null if it is missing. A browser cannot set
+  /// that header for a WebSocket, so it offers the token as the subprotocol `bearer.TOKEN`.
   public static @Nullable String bearerToken(Exchange exchange) {
     String said = exchange.getRequestHeaders().getFirst("Authorization");
-    return said != null && said.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
-        ? said.substring(SCHEME.length()).trim()
-        : null;
+    if (said != null && said.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+      return said.substring(SCHEME.length()).trim();
+    }
+    return exchange.getRequestHeaders().getOrDefault("Sec-WebSocket-Protocol", List.of()).stream()
+        .flatMap(line -> Stream.of(line.split(",", -1)))
+        .map(String::strip)
+        .filter(protocol -> protocol.startsWith(TOKEN_PROTOCOL))
+        .map(protocol -> protocol.substring(TOKEN_PROTOCOL.length()))
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -89,7 +89,7 @@ public final class Call {
 
   /// Whether the caller's token or key is still valid for this request. Streams check this about
   /// every second.
-  boolean holds() {
+  public boolean holds() {
     return holds.getAsBoolean();
   }
 

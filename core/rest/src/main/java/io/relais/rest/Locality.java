@@ -32,6 +32,11 @@ public final class Locality {
     return !isSameOrigin(headers.getFirst("Origin"), String.valueOf(headers.getFirst("Host")));
   }
 
+  /// Whether a browser sends this request for a page of this server.
+  public static boolean isOfOwnPage(Exchange exchange) {
+    return exchange.getRequestHeaders().containsKey("Origin") && !isOfAnotherSite(exchange);
+  }
+
   /// Over plain HTTP, a browser sends neither `Sec-Fetch-Site` nor `Origin` for a link or an image.
   static boolean isReferredByAnotherSite(Exchange exchange) {
     Headers headers = exchange.getRequestHeaders();

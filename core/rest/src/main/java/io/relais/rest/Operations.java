@@ -176,6 +176,12 @@ public final class Operations {
       return this;
     }
 
+    /// Answers with the status code 101, and continues as a WebSocket.
+    public Draft switchesProtocols() {
+      status = 101;
+      return givesOther("application/octet-stream");
+    }
+
     /// For a call that has no answer, or writes it itself.
     public void does(Operation.Action action) {
       handler(

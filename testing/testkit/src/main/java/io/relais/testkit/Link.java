@@ -63,8 +63,7 @@ public record Link(InputStream in, OutputStream out, Closeable cut, Closeable cl
   ///
   /// @param subprotocols offered, in this order
   public Link webSocket(String host, String path, List<String> subprotocols) throws IOException {
-    WebSocketClient client = WebSocketClient.shake(this, host, path, subprotocols, List.of());
-    return new Link(client.in(), client.out(), cut, close);
+    return WebSocketClient.shake(this, host, path, subprotocols, List.of()).asLink();
   }
 
   private static Socket dial(InetSocketAddress to) throws IOException {

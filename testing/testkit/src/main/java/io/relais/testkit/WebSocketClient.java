@@ -201,7 +201,12 @@ public final class WebSocketClient {
     return b;
   }
 
-  InputStream in() {
+  /// The bytes of MQTT in this WebSocket.
+  public Link asLink() {
+    return new Link(in(), out(), link.cut(), link.close());
+  }
+
+  private InputStream in() {
     return new InputStream() {
       @Override
       public int read() throws IOException {
@@ -253,7 +258,7 @@ public final class WebSocketClient {
     return true;
   }
 
-  OutputStream out() {
+  private OutputStream out() {
     return new OutputStream() {
       @Override
       public void write(int b) throws IOException {

@@ -233,7 +233,7 @@ public final class Authentication {
         ReasonCode.NOT_AUTHORIZED,
         client.forwarded()
             ? "it has no user name and appears to connect through a proxy, so it needs allow-anonymous:"
-                + " true on this listener"
+                + " true on this listener. Through the dashboard's port, it always needs a user"
             : "anonymous clients are not allowed on this listener (allow-anonymous: false)");
   }
 

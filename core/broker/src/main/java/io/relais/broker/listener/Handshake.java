@@ -43,6 +43,7 @@ final class Handshake implements HeldMemory.Holder {
   private @Nullable X509Certificate certificate;
   private boolean secure;
   private boolean forwarded;
+  private boolean relayed;
   private @Nullable String reportedName;
   private boolean hasOurCertificate;
 
@@ -84,6 +85,10 @@ final class Handshake implements HeldMemory.Holder {
     return listener.trustedProxies().contains(proxy);
   }
 
+  String node() {
+    return listener.node();
+  }
+
   OriginRule origins() {
     return listener.origins();
   }
@@ -98,6 +103,17 @@ final class Handshake implements HeldMemory.Holder {
       ProxyHeader.addTo(channel.pipeline(), this);
     } else {
       refuse(Refusal.PROXY, UNTRUSTED);
+    }
+  }
+
+  /// The admin listener has handled TLS, and has checked the origin.
+  void beginRelayed(RelayedClient client) {
+    relayed = true;
+    forwarded = true;
+    address = client.address();
+    secure = client.secure();
+    if (hold(settings().transport().strangerBytes())) {
+      secured(null);
     }
   }
 
@@ -171,7 +187,14 @@ final class Handshake implements HeldMemory.Holder {
         .attr(Peer.KEY)
         .set(
             new Peer(
-                address, socketAddress, certificate, settings(), secure, forwarded, reportedName));
+                address,
+                socketAddress,
+                certificate,
+                settings(),
+                secure,
+                forwarded,
+                reportedName,
+                relayed));
     ChannelPipeline pipeline = channel.pipeline();
     pipeline.addLast(listener.connectionHandler(channel));
   }

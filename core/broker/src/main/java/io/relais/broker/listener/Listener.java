@@ -20,6 +20,7 @@ import io.relais.runtime.Ports;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -27,6 +28,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,7 @@ public final class Listener implements AutoCloseable {
   static final int WRITE_LOW_BYTES = 32 * 1024;
 
   private volatile ListenerSettings settings; // read once for each connection
+  private volatile String node = "";
   private final ListenerCounters counters;
   private final RefusalLog refusals;
   private final Function<Channel, ChannelHandler> connectionHandler;
@@ -162,22 +166,7 @@ public final class Listener implements AutoCloseable {
         new Workers(
             "relais-tls-",
             Math.clamp(Runtime.getRuntime().availableProcessors() - 1, 1, TLS_THREADS_MAX));
-    bootstrap =
-        new ServerBootstrap()
-            .group(acceptor, loops)
-            .channelFactory(serverChannels)
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .handler(entrance)
-            .childHandler(new Beginning())
-            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-            .childOption(
-                ChannelOption.WRITE_BUFFER_WATER_MARK,
-                new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES));
-    if (!unix) {
-      bootstrap
-          .option(ChannelOption.SO_REUSEADDR, true)
-          .childOption(ChannelOption.TCP_NODELAY, true);
-    }
+    bootstrap = bootstrap(acceptor, loops, serverChannels, new Beginning(null));
     this.channel = bound(bootstrap, acceptor);
     this.address = channel.localAddress();
     this.onIpv6Loopback = boundOnIpv6Loopback(bootstrap);
@@ -195,6 +184,28 @@ public final class Listener implements AutoCloseable {
     if (!settings.name().equals(ListenerSettings.OF_BRIDGES)) {
       LOG.info("listener {}: {} on {}", settings.name(), settings.transport(), address);
     }
+  }
+
+  private ServerBootstrap bootstrap(
+      EventLoopGroup acceptor,
+      EventLoopGroup loops,
+      ChannelFactory<ServerChannel> serverChannels,
+      Beginning beginning) {
+    ServerBootstrap made =
+        new ServerBootstrap()
+            .group(acceptor, loops)
+            .channelFactory(serverChannels)
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .handler(entrance)
+            .childHandler(beginning)
+            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+            .childOption(
+                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES));
+    return settings.transport() == Transport.UNIX
+        ? made
+        : made.option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true);
   }
 
   private Channel bound(ServerBootstrap bootstrap, EventLoopGroup acceptor) throws IOException {
@@ -273,10 +284,61 @@ public final class Listener implements AutoCloseable {
     return "listener " + settings.name() + ": cannot bind " + settings.bind() + ": " + reason;
   }
 
+  /// Connects a socket to this WebSocket listener, for a browser that cannot reach the listener's
+  /// port. The socket continues with the HTTP request, without TLS. Any thread that may wait.
+  ///
+  /// @param socket not bound yet
+  /// @throws IOException with the reason, if the listener is closed or busy
+  public void connectRelay(Socket socket, RelayedClient client)
+      throws IOException, InterruptedException {
+    synchronized (this) {
+      if (!channel.isOpen()) {
+        throw new IOException("The listener " + settings.name() + " accepts no connections now");
+      }
+    }
+    socket.bind(new InetSocketAddress(NetUtil.LOCALHOST4, 0));
+    var relay = new Relay(socket.getLocalSocketAddress(), client, new CountDownLatch(1));
+    EventLoopGroup acceptor = bootstrap.config().group();
+    ChannelFuture port =
+        bootstrap(
+                acceptor,
+                bootstrap.config().childGroup(),
+                Sockets.serverChannels(acceptor, settings.transport(), Reach.ANY),
+                new Beginning(relay))
+            .bind(NetUtil.LOCALHOST4, 0);
+    try {
+      if (!port.await().isSuccess()) {
+        throw new IOException("No loopback port can be opened", port.cause());
+      }
+      socket.connect(port.channel().localAddress());
+      if (!relay.accepted.await(settings.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IOException("The listener " + settings.name() + " is busy");
+      }
+    } finally {
+      var unused = port.channel().close();
+    }
+  }
+
+  /// The only socket that a temporary port accepts.
+  private record Relay(SocketAddress socket, RelayedClient client, CountDownLatch accepted) {}
+
   /// Starts the handshake of accepted connections.
   private final class Beginning extends ChannelInitializer<Channel> {
+    private final @Nullable Relay relay;
+
+    Beginning(@Nullable Relay relay) {
+      this.relay = relay;
+    }
+
     @Override
     protected void initChannel(Channel accepted) {
+      if (relay != null) {
+        if (!relay.socket.equals(accepted.remoteAddress())) {
+          var unused = accepted.close();
+          return;
+        }
+        relay.accepted.countDown();
+      }
       if (accepted.hasAttr(ConnectionAcceptor.REFUSED)) {
         refusals.onHandshake(
             accepted.remoteAddress(),
@@ -291,6 +353,8 @@ public final class Listener implements AutoCloseable {
       if (remote == null) { // NIO may not know it any more if the peer left at once
         counters.count(Refusal.ABANDONED);
         var unused = accepted.close();
+      } else if (relay != null) {
+        new Handshake(Listener.this, accepted).beginRelayed(relay.client);
       } else if (settings.proxyProtocol() || tls != null || settings.transport().isWebSocket()) {
         new Handshake(Listener.this, accepted).begin();
       } else {
@@ -313,6 +377,15 @@ public final class Listener implements AutoCloseable {
     }
     settings = now;
     entrance.change(now);
+  }
+
+  /// Lets a web page check that it has reached this node, see [WebSocketUpgrade].
+  public void identifyAs(String nodeId) {
+    node = nodeId;
+  }
+
+  String node() {
+    return node;
   }
 
   /// The address, with the actual port if port 0 was configured.

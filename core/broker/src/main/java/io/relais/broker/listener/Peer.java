@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param secure whether the client uses TLS, here or to a trusted proxy
 /// @param forwarded whether it shows a sign of a proxy, trusted or not
 /// @param reportedName the user name that a trusted proxy has taken from its certificate
+/// @param relayed whether the dashboard's port carries the connection, see [RelayedClient]
 public record Peer(
     SocketAddress address,
     SocketAddress socketAddress,
@@ -23,7 +24,8 @@ public record Peer(
     ListenerSettings listener,
     boolean secure,
     boolean forwarded,
-    @Nullable String reportedName) {
+    @Nullable String reportedName,
+    boolean relayed) {
 
   /// Set before the connection handler is added.
   public static final AttributeKey<Peer> KEY = AttributeKey.valueOf(Peer.class, "peer");
@@ -40,7 +42,7 @@ public record Peer(
       @Nullable X509Certificate certificate,
       ListenerSettings listener,
       boolean secure) {
-    this(address, socketAddress, certificate, listener, secure, false, null);
+    this(address, socketAddress, certificate, listener, secure, false, null, false);
   }
 
   /// The user that a certificate proves; null: the client must log in.
@@ -56,7 +58,7 @@ public record Peer(
 
   /// Whether this client needs no user name.
   public boolean mayBeAnonymous() {
-    return listener.allowAnonymous()
+    return (listener.allowAnonymous() && !relayed)
         || (listener.allowLocalAnonymous()
             && !forwarded
             && Loopback.isAddress(address)

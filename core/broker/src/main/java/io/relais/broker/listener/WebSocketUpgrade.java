@@ -2,6 +2,7 @@ package io.relais.broker.listener;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -52,6 +53,10 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
 
   /// The second name is from before 3.1.1. [MQTT-6.0.0-3]
   private static final List<String> SUBPROTOCOLS = List.of("mqtt", "mqttv3.1");
+
+  /// The dashboard offers only this subprotocol, followed by the node's ID, to find out whether an
+  /// address leads to its node. Through a tunnel, the address can belong to another broker.
+  private static final String NODE_PROBE = "relais-node.";
 
   private record Answer(Refusal refusal, HttpResponseStatus status, String sentence) {
     Cause cause() {
@@ -180,14 +185,15 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private static @Nullable String subprotocol(HttpHeaders headers) {
+  private @Nullable String subprotocol(HttpHeaders headers) {
     List<String> offered = values(headers, HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL);
     for (String ours : SUBPROTOCOLS) {
       if (offered.contains(ours)) {
         return ours;
       }
     }
-    return null;
+    String probe = NODE_PROBE + handshake.node();
+    return offered.contains(probe) ? probe : null;
   }
 
   /// The values of a header that can contain a list and can appear several times.
@@ -237,7 +243,13 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
             HttpHeaderNames.SEC_WEBSOCKET_ACCEPT,
             acceptance(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY)))
         .set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, subprotocol(headers)); // [MQTT-6.0.0-4]
-    var unused = ctx.writeAndFlush(response);
+    ChannelFuture sent = ctx.writeAndFlush(response);
+    if (!SUBPROTOCOLS.contains(subprotocol(headers))) { // a probe, which counts like a health check
+      refused = true;
+      var unused = handshake.count(Refusal.ABANDONED, null);
+      LingeringClose.say(ctx.channel(), sent);
+      return;
+    }
 
     ChannelPipeline pipeline = ctx.pipeline();
     pipeline.addLast(new WebSocketFrames(handshake.settings().transport().isSecure()));

@@ -139,6 +139,13 @@ public final class Exchange {
     return there;
   }
 
+  /// Ends HTTP on this connection, which continues with another protocol.
+  HttpConnection takeConnection() {
+    status = 101;
+    connection.arrived();
+    return connection;
+  }
+
   /// @return whether another request can follow
   boolean finish() throws IOException {
     connection.out().flush();

@@ -252,8 +252,7 @@ final class HttpConnection implements Runnable {
   /// connection, and the client would not receive the answer.
   private void drain() throws IOException {
     out.flush();
-    await(DRAIN_SECONDS, null);
-    stream.shutdownOutput();
+    shutdownOutput();
     from = to;
     for (long drained = 0; drained < DRAINED_BYTES_MAX && fill(); from = to) {
       drained += to - from;
@@ -264,6 +263,11 @@ final class HttpConnection implements Runnable {
 
   OutputStream out() {
     return out;
+  }
+
+  void shutdownOutput() throws IOException {
+    await(DRAIN_SECONDS, null);
+    stream.shutdownOutput();
   }
 
   /// Gives the client time for each part of the answer. So a long answer is possible if the client

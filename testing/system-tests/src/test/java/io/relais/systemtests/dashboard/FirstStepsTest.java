@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.LoopbackCluster;
@@ -226,6 +227,38 @@ class FirstStepsTest {
       awaitCount(api, "retained?filter=sample/%23", 1);
       assertThat(page.locator("main")).not().containsText("living-room");
       real.expectSilence();
+    }
+  }
+
+  /// Through an SSH tunnel, the listener's port is one of the user's own machine.
+  @Test
+  void a_lesson_and_the_sample_home_use_the_dashboards_port_if_the_listeners_leads_elsewhere() {
+    try (var relais = EmbeddedRelais.start("node.id=server");
+        var laptop = EmbeddedRelais.start("node.id=laptop");
+        Api api = Api.ready(relais);
+        Visitor visitor =
+            Visitor.of(relais).expecting(fault -> fault.contains("WebSocket connection"))) {
+      api.post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'anns password'}"))
+          .is(201);
+      Page page = visitor.page();
+      String listeners =
+          api.get("/api/v1/listeners")
+              .body()
+              .replace(":" + relais.webSocket().getPort(), ":" + laptop.webSocket().getPort());
+      page.route(
+          "**/api/v1/listeners*",
+          route -> route.fulfill(new Route.FulfillOptions().setBody(listeners)));
+
+      press(visitor.signedIn().turn("/learn?tab=retained"), "Publish 20 and retain it");
+      assertThat(page.locator("main")).containsText("The broker refused the login");
+      page.getByLabel("MQTT user").fill("ann");
+      page.getByLabel("MQTT password").fill("anns password");
+      press(visitor, "Try again");
+      shows(visitor, "broker", "20");
+
+      press(visitor.turn("/connect"), "Start the sample home");
+      awaitCount(api, "clients?filter=sample-", 9);
+      awaitCount(api, "clients?filter=learn-", 0);
     }
   }
 

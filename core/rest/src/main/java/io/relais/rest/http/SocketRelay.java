@@ -1,0 +1,87 @@
+package io.relais.rest.http;
+
+import io.relais.runtime.Threads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies bytes in both directions between the connection of a request and another socket, which
+/// also writes the response.
+///
+/// Owner: the thread of the connection. A second thread reads from the client. Limits:
+/// [#BUFFER_BYTES] in each direction. A side that does not read slows the other one down.
+public final class SocketRelay {
+  private static final Logger LOG = LoggerFactory.getLogger(SocketRelay.class);
+  private static final int BUFFER_BYTES = 8 << 10;
+  private static final int CHECK_MILLIS = 1_000;
+
+  private SocketRelay() {}
+
+  /// Returns when a side has closed its connection, and closes both.
+  ///
+  /// @param mayContinue is checked about once per second
+  public static void run(Exchange exchange, Socket target, BooleanSupplier mayContinue)
+      throws IOException, InterruptedException {
+    HttpConnection connection = exchange.takeConnection();
+    Thread upstream =
+        Threads.light().name("relais-relay").start(() -> copyFromClient(connection, target));
+    try (target) {
+      target.setSoTimeout(CHECK_MILLIS);
+      if (copyToClient(target.getInputStream(), connection.out(), mayContinue)) {
+        // Closing with unread input would reset the connection, and could drop the last bytes.
+        connection.shutdownOutput();
+        upstream.join(CHECK_MILLIS);
+      }
+    } finally {
+      connection.abort();
+      upstream.join();
+    }
+  }
+
+  /// @return true if the input has ended, false if the client may not continue
+  private static boolean copyToClient(InputStream in, OutputStream out, BooleanSupplier mayContinue)
+      throws IOException {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    long checkedNanos = System.nanoTime();
+    for (int count = 0; count >= 0; count = readOrTimeOut(in, buffer)) {
+      if (System.nanoTime() - checkedNanos >= TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS)) {
+        if (!mayContinue.getAsBoolean()) {
+          return false;
+        }
+        checkedNanos = System.nanoTime();
+      }
+      out.write(buffer, 0, count);
+      out.flush();
+    }
+    return true;
+  }
+
+  private static int readOrTimeOut(InputStream in, byte[] buffer) throws IOException {
+    try {
+      return in.read(buffer);
+    } catch (SocketTimeoutException e) {
+      return 0;
+    }
+  }
+
+  private static void copyFromClient(HttpConnection connection, Socket target) {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    try {
+      try {
+        for (int count; (count = connection.read(buffer, 0, buffer.length)) >= 0; ) {
+          target.getOutputStream().write(buffer, 0, count);
+        }
+      } finally {
+        target.shutdownOutput();
+      }
+    } catch (IOException e) {
+      LOG.debug("A relayed connection from {} ended: {}", connection.address(), e.toString());
+    }
+  }
+}
