@@ -9,7 +9,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param points in the file, also those that the history had already
 /// @param rejected points of the rule that reached a limit of the history meanwhile
-public record HistoryImport(long points, long rejected, @Nullable Reading reading) {
+/// @param skipped points that are not stored, wholly or in part, because summaries cover them
+/// @param summarized other points of which only summaries will remain, because of their age
+public record HistoryImport(
+    long points, long rejected, @Nullable Reading reading, long skipped, long summarized) {
+  /// As in release 1.2.0.
+  public HistoryImport(long points, long rejected, @Nullable Reading reading) {
+    this(points, rejected, reading, 0, 0);
+  }
+
   public HistoryImport(long points, long rejected) {
     this(points, rejected, null);
   }

@@ -77,6 +77,11 @@ public interface History extends Sink {
   /// How long it keeps the points of a rule, or at least their summaries.
   long keptMillis(String rule);
 
+  /// How long it keeps the points of a rule before it reduces them to summaries, or deletes them.
+  default long keptPointsMillis(String rule) {
+    return keptMillis(rule);
+  }
+
   /// Whether a rule writes to the history, or has done so before.
   boolean isUsed();
 

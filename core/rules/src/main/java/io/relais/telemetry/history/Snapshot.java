@@ -1,5 +1,7 @@
 package io.relais.telemetry.history;
 
+import io.relais.spi.Point;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,14 @@ public interface Snapshot {
   ///
   /// @param purpose what needs the points, for the error message
   void requirePoints(Scan scan, List<Column> fields, String purpose);
+
+  /// Whether expired points remain only in a summary that has values in two of the buckets.
+  boolean splitsSummary(Scan scan, long[] bucketStarts, Column field);
+
+  /// Finds the new points that would not be stored whole, because a summary covers their time.
+  ///
+  /// @return their indexes
+  BitSet findSummarized(String measurement, List<Point> points);
 
   /// Aggregates a field for each group and time bucket that has values.
   ///

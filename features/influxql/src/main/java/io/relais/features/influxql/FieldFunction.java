@@ -121,6 +121,15 @@ record FieldFunction(
         && (transformations.isEmpty() || aggregate.kind() == Aggregate.Kind.COUNT);
   }
 
+  /// Whether the result is wrong if a value counts in a neighboring bucket. A mean or an extreme
+  /// only becomes less precise.
+  boolean needsExactBuckets() {
+    return !transformations.isEmpty()
+        || (aggregate != null
+            && (aggregate.kind() == Aggregate.Kind.SUM
+                || aggregate.kind() == Aggregate.Kind.COUNT));
+  }
+
   int earlierBuckets() {
     return transformations.stream().mapToInt(Transformation::earlierBuckets).sum();
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.relais.features.influxql.Expression.Reference;
 import io.relais.telemetry.history.Aggregate;
 import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Scan;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.Snapshot;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -213,6 +215,10 @@ final class InputReader {
   private void aggregate(Batch batch, List<FieldFunction> functions, List<GroupedRows> results) {
     Scan extended = withEarlierBuckets(batch.earlierBuckets);
     long[] starts = bucketStarts(extended, batch.field);
+    if (functions.stream().anyMatch(FieldFunction::needsExactBuckets)
+        && snapshot.splitsSummary(extended, starts, batch.field)) {
+      throw splitSummaries();
+    }
     List<Aggregate> aggregates =
         functions.stream().map(function -> requireNonNull(function.aggregate())).toList();
     snapshot.aggregate(
@@ -230,6 +236,13 @@ final class InputReader {
     for (int i = 0; i < results.size(); i++) {
       sortAndFill(results.get(i), starts, batch.field, aggregates.get(i));
     }
+  }
+
+  private QueryFailure splitSummaries() {
+    long quarters = Math.ceilDiv(statement.groupBy().intervalNanos(), TimeUnit.MINUTES.toNanos(15));
+    return new QueryFailure(
+        "in this time range, \"%s\" has only 15-minute summaries, so sum(), count() and transformations need buckets that start at multiples of 15 minutes; group by time(%sm) without an offset, or start the time range later"
+            .formatted(table.measurement().name(), 15 * quarters));
   }
 
   /// Lets a transformation have a value for the first bucket of the result.

@@ -111,6 +111,12 @@ public final class DuckHistory implements History, Corrections {
   }
 
   @Override
+  public long keptPointsMillis(String rule) {
+    RetentionPolicy keeping = settings.retentions.get(rule);
+    return keeping == null ? 0 : keeping.pointMillis();
+  }
+
+  @Override
   public boolean isUsed() {
     return !settings.retentions.isEmpty() || file.exists();
   }

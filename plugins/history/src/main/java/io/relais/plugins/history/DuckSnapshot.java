@@ -3,6 +3,7 @@ package io.relais.plugins.history;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
+import io.relais.spi.Point;
 import io.relais.telemetry.history.Aggregate;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Measurement;
@@ -15,6 +16,7 @@ import io.relais.telemetry.history.ValueType;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +122,38 @@ final class DuckSnapshot implements Snapshot {
     var sql = new ScanSql(scan);
     if (!sql.isEmpty()) {
       var unused = hasExpiredPoints(sql, fields, purpose);
+    }
+  }
+
+  @Override
+  public boolean splitsSummary(Scan scan, long[] bucketStarts, Column field) {
+    var sql = new ScanSql(scan);
+    if (sql.isEmpty() || AggregateSql.fitsBuckets(bucketStarts, TimeRange.QUARTER)) {
+      return false;
+    }
+    String bucket = AggregateSql.bucketIndex(bucketStarts);
+    String statement =
+"""
+SELECT 1 FROM (SELECT %1$s AS last_bucket, greatest(since, make_timestamp_ns(%2$s)) AS time FROM (SELECT time, since FROM %3$s))
+WHERE %1$s < last_bucket LIMIT 1
+"""
+            .formatted(bucket, Math.max(0, bucketStarts[0]), sql.quarters(List.of(field)));
+    try {
+      return sql.measurement.mayHaveQuarters(database) && database.number(statement, 0) > 0;
+    } catch (SQLException e) {
+      throw new UncheckedSqlException(e);
+    }
+  }
+
+  @Override
+  public BitSet findSummarized(String measurement, List<Point> points) {
+    MeasurementWriter writer = catalog.find(measurement);
+    try {
+      return writer != null && writer.measurement.mayHaveQuarters(database)
+          ? Quarters.findCovered(database, writer.measurement, points)
+          : new BitSet();
+    } catch (SQLException e) {
+      throw new UncheckedSqlException(e);
     }
   }
 

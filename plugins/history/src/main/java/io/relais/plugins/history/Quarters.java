@@ -1,11 +1,14 @@
 package io.relais.plugins.history;
 
 import io.relais.plugins.history.MeasurementWriter.Row;
+import io.relais.plugins.history.StoredPoints.Moment;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Series;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,19 +104,11 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
     if (old.isEmpty()) {
       return rows;
     }
-    Map<List<Long>, BitSet> covered = new HashMap<>(); // slots, by series and time
-    database.each(
-        "SELECT s, t, slot FROM %s JOIN (SELECT unnest(?::INTEGER[]) AS s, unnest(?::BIGINT[]) AS t) ON series = s AND %s = t // 900000000000 AND t BETWEEN epoch_ns(since) AND epoch_ns(time)"
-            .formatted(measurement.quarters(), QUARTER),
-        row ->
-            covered
-                .computeIfAbsent(List.of(row.getLong(1), row.getLong(2)), unused -> new BitSet())
-                .set(row.getInt(3)),
-        old.stream().map(row -> row.series().id).toList().toString(),
-        old.stream().map(row -> row.point().timeNanos()).toList().toString());
+    Map<Moment, BitSet> covered =
+        coveredSlots(database, measurement, old.stream().map(Moment::of).toList());
     List<Row> uncovered = new ArrayList<>(rows.size());
     for (Row row : rows) {
-      BitSet slots = covered.get(List.of((long) row.series().id, row.point().timeNanos()));
+      BitSet slots = covered.get(Moment.of(row));
       List<Point.Field> fields = new ArrayList<>(row.point().fields());
       if (slots != null) {
         fields.removeIf(
@@ -127,5 +122,49 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
       }
     }
     return uncovered;
+  }
+
+  /// The indexes of the points from which [#uncovered] would leave out a value.
+  static BitSet findCovered(Database database, StoredMeasurement measurement, List<Point> points)
+      throws SQLException {
+    Map<Integer, Moment> moments = new HashMap<>();
+    for (int i = 0; i < points.size(); i++) {
+      Point point = points.get(i);
+      StoredSeries series = measurement.series.get(Series.key(point.tags()));
+      if (series != null) {
+        moments.put(i, new Moment(series.id, point.timeNanos()));
+      }
+    }
+    Map<Moment, BitSet> covered = coveredSlots(database, measurement, moments.values());
+    var found = new BitSet();
+    moments.forEach(
+        (index, moment) -> {
+          BitSet slots = covered.get(moment);
+          if (slots != null) {
+            for (Point.Field field : points.get(index).fields()) {
+              Column column = measurement.column(Column.Kind.NUMBER, field.name());
+              if (field.text() != null || (column != null && slots.get(column.slot()))) {
+                found.set(index);
+              }
+            }
+          }
+        });
+    return found;
+  }
+
+  private static Map<Moment, BitSet> coveredSlots(
+      Database database, StoredMeasurement measurement, Collection<Moment> moments)
+      throws SQLException {
+    Map<Moment, BitSet> covered = new HashMap<>();
+    database.each(
+        "SELECT s, t, slot FROM %s JOIN (SELECT unnest(?::INTEGER[]) AS s, unnest(?::BIGINT[]) AS t) ON series = s AND %s = t // 900000000000 AND t BETWEEN epoch_ns(since) AND epoch_ns(time)"
+            .formatted(measurement.quarters(), QUARTER),
+        row ->
+            covered
+                .computeIfAbsent(new Moment(row.getInt(1), row.getLong(2)), unused -> new BitSet())
+                .set(row.getInt(3)),
+        moments.stream().map(Moment::series).toList().toString(),
+        moments.stream().map(Moment::nanos).toList().toString());
+    return covered;
   }
 }

@@ -14,6 +14,8 @@ import io.relais.systemtests.cluster.ProcessCluster;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -103,6 +105,45 @@ class LastingHistoryTest {
       soon(() -> assertThat(api.get("/api/v1/history/series").get("items")).isEmpty());
       soon(() -> assertThat(alarms(api)).doesNotContain("history-deletion-pending history"));
     }
+  }
+
+  @Test
+  @Tag("faults")
+  void nothing_is_silently_lost_or_wrong_where_only_summaries_remain() throws IOException {
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais, Api.PASSWORD)) {
+      rule(
+          api,
+          "meter",
+          "{'filter': 'meter', 'retentionSeconds': 86400, 'summaryRetentionSeconds': 3000000000}");
+      var steady = new StringBuilder("time,kwh\n"); // 6 kW
+      for (int minute = 0; minute < 90; minute++) {
+        steady.append(
+            "2026-01-31T%02d:%02d:00Z,%s\n".formatted(minute / 60, minute % 60, minute / 10.0));
+      }
+      Path file = Files.writeString(nodes.home().resolve("meter.csv"), steady);
+      assertThat(ctl(relais, "history import meter " + file))
+          .contains("Imported 90 points; only summaries will remain of 90");
+      soon(() -> assertThat(sql(api, COUNT)).isEqualTo("[[0]]"));
+
+      Files.writeString(file, steady + "2026-02-01T00:00:00Z,144\n2026-02-01T00:01:00Z,NaN\n");
+      assertThat(ctl(relais, "history import meter --dry-run " + file))
+          .contains(
+              "Would import 1 of 91 points", "90 points are skipped", "left out, like \"NaN\"");
+      assertThat(influxQl(api, "derivative(last(kwh),1h)", "20m")).contains("time(30m)");
+      assertThat(influxQl(api, "count(kwh)", "5m")).contains("time(15m)");
+      assertThat(influxQl(api, "sum(kwh)", "1h,5m")).contains("time(60m) without an offset");
+      assertThat(influxQl(api, "derivative(last(kwh),1h)", "30m"))
+          .containsPattern("(,6(\\.0{9}\\d*)?].*){2}");
+      assertThat(influxQl(api, "max(kwh)", "20m")).contains("8.9");
+    }
+  }
+
+  private static String influxQl(Api api, String function, String interval) {
+    String query =
+        "SELECT %s FROM meter WHERE time >= '2026-01-31' AND time < '2026-01-31T01:30:00Z' GROUP BY time(%s)"
+            .formatted(function, interval);
+    return api.get("/query?q=" + URLEncoder.encode(query, StandardCharsets.UTF_8)).is(200).body();
   }
 
   @Test

@@ -419,7 +419,7 @@ final class HistoryCommands implements Callable<Integer> {
               ImportPreview.lines(preview.path("reading"))
                   .forEach(dryRun ? asked::say : asked::warn);
               if (dryRun) {
-                asked.tell(preview, "Would import " + preview.get("points") + " points");
+                asked.tell(preview, "Would import " + ImportPreview.counts(preview));
                 return;
               }
             } catch (ApiFailure e) {
@@ -435,7 +435,7 @@ final class HistoryCommands implements Callable<Integer> {
                 "The history has rejected %s of %s points, wholly or in part; 'relais ctl sinks' says why"
                     .formatted(result.get("rejected"), result.get("points")));
           }
-          asked.tell(result, "Imported " + result.get("points") + " points");
+          asked.tell(result, "Imported " + ImportPreview.counts(result));
         });
   }
 

@@ -33,4 +33,16 @@ final class ImportPreview {
     reading.path("notes").forEach(note -> lines.add("note    " + note.asString()));
     return lines;
   }
+
+  /// Names what is not kept, because the user may delete the file next.
+  static String counts(JsonNode result) {
+    long points = result.path("points").asLong();
+    long skipped = result.path("skipped").asLong(0);
+    long summarized = result.path("summarized").asLong(0);
+    return (skipped == 0
+            ? points + " points"
+            : "%d of %d points; summaries already cover the other %d"
+                .formatted(points - skipped, points, skipped))
+        + (summarized == 0 ? "" : "; only summaries will remain of " + summarized);
+  }
 }

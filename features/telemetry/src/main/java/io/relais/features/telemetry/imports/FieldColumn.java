@@ -55,6 +55,8 @@ final class FieldColumn {
   private long numbers;
   private long texts;
   private String firstText = "";
+  private long leftOut;
+  private String firstLeftOut = "";
 
   FieldColumn(String name, Rule.Mapping field, Findings findings) {
     this.name = name;
@@ -204,6 +206,8 @@ final class FieldColumn {
           && cell.toString().matches("-?\\d+")) {
         findings.note(name + " loses precision, unless the rule gives it the integer type.");
       }
+    } else if (!cell.toString().isBlank()) {
+      firstLeftOut = leftOut++ == 0 ? cell.toString() : firstLeftOut;
     }
     return value;
   }
@@ -291,6 +295,11 @@ final class FieldColumn {
     if (numbers + texts == 0) {
       findings.note(name + " has no values, and is left out.");
       return null;
+    }
+    if (leftOut > 0) {
+      findings.note(
+          "%d values of %s are left out, like \"%s\"."
+              .formatted(leftOut, name, Texts.cut(firstLeftOut, 40)));
     }
     if (texts > 0) {
       String example = Texts.cut(firstText, 40);

@@ -84,6 +84,7 @@ public final class Import {
       long oldestMillis = clock.millis() - history.keptMillis(rule.name());
       var points =
           new FilePoints(file.file(), file.isJson(), rule, stored, options, clock.millis());
+      var losses = new SummaryLosses(history, rule.name(), replaces, clock.millis());
       HistoryImport checked =
           points.check(
               point -> {
@@ -92,44 +93,47 @@ public final class Import {
                       "Its time is older than the rule's retention. Increase the rule's retention or"
                           + " summary retention.");
                 }
+                losses.add(point);
               });
-      if (replaces) {
-        checked = withNoteOnSummaries(checked);
+      losses.flush();
+      HistoryImport.Reading read = requireNonNull(checked.reading());
+      List<String> notes = new ArrayList<>(read.notes());
+      if (replaces && coversSummaries(read)) {
+        notes.add(
+            "For some of these times, the history has only 15-minute summaries. A value from the file"
+                + " replaces the whole summary that covers it.");
       }
-      return isDryRun
-          ? checked
-          : new HistoryImport(checked.points(), send(points), checked.reading());
+      notes.addAll(losses.notes());
+      return new HistoryImport(
+          checked.points(),
+          isDryRun ? 0 : send(points),
+          withNotes(read, notes),
+          losses.skipped(),
+          losses.summarized());
     }
   }
 
-  private HistoryImport withNoteOnSummaries(HistoryImport checked) throws IOException {
-    HistoryImport.Reading read = requireNonNull(checked.reading());
+  private boolean coversSummaries(HistoryImport.Reading read) throws IOException {
     if (read.from() == null || read.to() == null) {
-      return checked;
+      return false;
     }
     var range =
         new Deletion(TagFilter.ALL, null, read.from().toEpochMilli(), read.to().toEpochMilli() + 1);
-    if (requireNonNull(history.corrections()).preview(rule.name(), range).summaries() == 0) {
-      return checked;
-    }
-    List<String> notes = new ArrayList<>(read.notes());
-    notes.add(
-        "For some of these times, the history has only 15-minute summaries. A value from the file"
-            + " replaces the whole summary that covers it.");
-    return new HistoryImport(
-        checked.points(),
-        checked.rejected(),
-        new HistoryImport.Reading(
-            read.format(),
-            read.time(),
-            read.timeZone(),
-            read.from(),
-            read.to(),
-            read.series(),
-            read.tags(),
-            read.fields(),
-            notes,
-            read.firstRows()));
+    return requireNonNull(history.corrections()).preview(rule.name(), range).summaries() > 0;
+  }
+
+  private static HistoryImport.Reading withNotes(HistoryImport.Reading read, List<String> notes) {
+    return new HistoryImport.Reading(
+        read.format(),
+        read.time(),
+        read.timeZone(),
+        read.from(),
+        read.to(),
+        read.series(),
+        read.tags(),
+        read.fields(),
+        notes,
+        read.firstRows());
   }
 
   /// @return how many points the history has rejected

@@ -1,0 +1,87 @@
+package io.relais.features.telemetry.imports;
+
+import io.relais.spi.Point;
+import io.relais.telemetry.history.History;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Counts the points of a file that the history will not keep as they are, because it has only
+/// summaries for their time.
+///
+/// Owner: one import. Limits: holds [#BATCH_POINTS] points.
+final class SummaryLosses {
+  private static final int BATCH_POINTS = 5_000;
+
+  private final History history;
+  private final String rule;
+  private final boolean replaces;
+  private final long oldestPointMillis;
+  private final List<Point> batch = new ArrayList<>();
+  private long skipped;
+  private long summarized;
+  private boolean losesStrings;
+
+  /// @param replaces whether the points replace the summaries that cover them
+  SummaryLosses(History history, String rule, boolean replaces, long nowMillis) {
+    this.history = history;
+    this.rule = rule;
+    this.replaces = replaces;
+    oldestPointMillis = nowMillis - history.keptPointsMillis(rule);
+  }
+
+  void add(Point point) throws IOException {
+    batch.add(point);
+    if (batch.size() == BATCH_POINTS) {
+      flush();
+    }
+  }
+
+  /// Call this after the last point.
+  void flush() throws IOException {
+    BitSet covered =
+        replaces
+            ? new BitSet()
+            : history.read(snapshot -> snapshot.findSummarized(rule, batch)).orElseGet(BitSet::new);
+    skipped += covered.cardinality();
+    for (int i = covered.nextClearBit(0); i < batch.size(); i = covered.nextClearBit(i + 1)) {
+      Point point = batch.get(i);
+      if (TimeUnit.NANOSECONDS.toMillis(point.timeNanos()) < oldestPointMillis) {
+        summarized++;
+        losesStrings |= point.fields().stream().anyMatch(field -> field.text() != null);
+      }
+    }
+    batch.clear();
+  }
+
+  long skipped() {
+    return skipped;
+  }
+
+  long summarized() {
+    return summarized;
+  }
+
+  List<String> notes() {
+    List<String> notes = new ArrayList<>();
+    if (skipped > 0) {
+      notes.add(
+          ("%d points are skipped, wholly or in part, because the history already has 15-minute summaries for their series and times."
+                  + " If the file has all values of those times, --replace stores them instead.")
+              .formatted(skipped));
+    }
+    if (summarized > 0) {
+      notes.add(
+          "%d points from before %s will be reduced to 15-minute summaries%s. To keep the points, increase the rule's retention before you import them."
+              .formatted(
+                  summarized,
+                  Instant.ofEpochMilli(oldestPointMillis).truncatedTo(ChronoUnit.MINUTES),
+                  losesStrings ? ", and their strings will be deleted" : ""));
+    }
+    return notes;
+  }
+}
