@@ -4,8 +4,9 @@ import java.util.Locale;
 
 /// A function that reduces the values of a field to one value.
 ///
-/// @param percent from 0 to 100. Only [Kind#PERCENTILE] uses it
-public record Aggregate(Kind kind, double percent) {
+/// @param argument the percentage of [Kind#PERCENTILE], from 0 to 100, or the unit of
+///   [Kind#INTEGRAL] in nanoseconds
+public record Aggregate(Kind kind, double argument) {
   public enum Kind {
     COUNT,
     SUM,
@@ -21,7 +22,13 @@ public record Aggregate(Kind kind, double percent) {
     /// The sample standard deviation, which is NaN for a single value.
     STDDEV,
     /// The value at the nearest rank, or null if that rank is 0.
-    PERCENTILE;
+    PERCENTILE,
+    /// The most frequent value. Among several, the one that occurs first, or the smallest if no
+    /// value is repeated.
+    MODE,
+    /// The area under the lines between the points. It crosses the borders of buckets, so it is
+    /// built from [Snapshot#areas].
+    INTEGRAL;
 
     public String functionName() {
       return name().toLowerCase(Locale.ROOT);
@@ -33,7 +40,7 @@ public record Aggregate(Kind kind, double percent) {
     }
 
     public boolean acceptsStrings() {
-      return this == COUNT || this == FIRST || this == LAST;
+      return this == COUNT || this == FIRST || this == LAST || this == MODE;
     }
   }
 }

@@ -28,6 +28,21 @@ public interface Snapshot {
     void accept(int group, int bucket, @Nullable Object[] values);
   }
 
+  /// The first and the last point of a group in a time bucket.
+  ///
+  /// @param valueNanos the area under the lines between the points of this bucket
+  record Area(
+      int bucket,
+      long firstNanos,
+      double firstValue,
+      long lastNanos,
+      double lastValue,
+      double valueNanos) {}
+
+  interface AreaConsumer {
+    void accept(int group, Area area);
+  }
+
   List<Measurement> measurements();
 
   ValueType typeOf(Measurement measurement, Column field);
@@ -66,6 +81,9 @@ public interface Snapshot {
       Column field,
       List<Aggregate> aggregates,
       BucketConsumer consumer);
+
+  /// Reads the area of a number field for each group and time bucket that has values.
+  void areas(Scan scan, long[] bucketStarts, Column field, AreaConsumer consumer);
 
   /// Reads the point that a selector, such as the maximum, chooses in each group and time bucket.
   ///

@@ -12,8 +12,8 @@ public enum ValueType {
   public ValueType after(Aggregate aggregate) {
     return switch (aggregate.kind()) {
       case COUNT -> INTEGER;
-      case MEAN, MEDIAN, STDDEV -> FLOAT;
-      case SUM, MIN, MAX, FIRST, LAST, SPREAD, PERCENTILE -> this;
+      case MEAN, MEDIAN, STDDEV, INTEGRAL -> FLOAT;
+      case SUM, MIN, MAX, FIRST, LAST, SPREAD, PERCENTILE, MODE -> this;
     };
   }
 

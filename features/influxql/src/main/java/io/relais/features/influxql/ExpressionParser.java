@@ -155,7 +155,7 @@ final class ExpressionParser {
     } else if (lexer.peekWord().equalsIgnoreCase("distinct")) {
       throw lexer.unsupported("distinct()");
     } else if (lexer.peekWord().equalsIgnoreCase("select")) {
-      throw lexer.unsupported("a subquery");
+      throw lexer.unsupported("a subquery outside FROM");
     } else if (!lexer.isAtIdentifier()) {
       throw lexer.unexpected("identifier, string, number, bool");
     }

@@ -21,9 +21,11 @@ record FieldFunction(
     Reference field, @Nullable Aggregate aggregate, List<Transformation> transformations) {
 
   static final List<String> NAMES =
-      Stream.concat(
+      Stream.of(
               Stream.of(Aggregate.Kind.values()).map(Aggregate.Kind::functionName),
-              Stream.of(Transformation.Kind.values()).map(Transformation.Kind::functionName))
+              Stream.of(Transformation.Kind.values()).map(Transformation.Kind::functionName),
+              Stream.of(MathFunction.values()).map(MathFunction::functionName))
+          .flatMap(names -> names)
           .toList();
 
   /// @param intervalNanos of `GROUP BY time()`, or 0
@@ -31,7 +33,7 @@ record FieldFunction(
     Aggregate.Kind aggregate = aggregateNamed(call.name());
     if (aggregate != null) {
       return new FieldFunction(
-          field(call), new Aggregate(aggregate, percent(call, aggregate)), List.of());
+          field(call), new Aggregate(aggregate, argument(call, aggregate)), List.of());
     }
     Transformation transformation = transformation(call, intervalNanos);
     if (!call.arguments().isEmpty() && call.arguments().getFirst() instanceof Call inner) {
@@ -50,7 +52,7 @@ record FieldFunction(
     return new FieldFunction(field(call), null, List.of(transformation));
   }
 
-  private static Aggregate.@Nullable Kind aggregateNamed(String name) {
+  static Aggregate.@Nullable Kind aggregateNamed(String name) {
     return Stream.of(Aggregate.Kind.values())
         .filter(kind -> kind.functionName().equals(name))
         .findFirst()
@@ -62,11 +64,16 @@ record FieldFunction(
       // So that last(a) and last(a::field) are the same function.
       return field.cast() == Cast.NONE ? new Reference(field.name(), Cast.FIELD) : field;
     }
-    throw new QueryFailure("expected field argument in " + call.name() + "()");
+    throw new QueryFailure(
+        "expected field argument in " + call.name() + "(); compute other values in a subquery");
   }
 
-  private static double percent(Call call, Aggregate.Kind kind) {
-    Expression argument = secondArgument(call, kind == Aggregate.Kind.PERCENTILE);
+  private static double argument(Call call, Aggregate.Kind kind) {
+    Expression argument =
+        secondArgument(call, kind == Aggregate.Kind.PERCENTILE || kind == Aggregate.Kind.INTEGRAL);
+    if (kind == Aggregate.Kind.INTEGRAL) {
+      return integralUnit(argument);
+    }
     if (kind != Aggregate.Kind.PERCENTILE) {
       return 0;
     }
@@ -78,12 +85,23 @@ record FieldFunction(
     throw new QueryFailure("the second argument of percentile() must be a number from 0 to 100");
   }
 
+  private static long integralUnit(@Nullable Expression argument) {
+    if (argument == null) {
+      return TimeUnit.SECONDS.toNanos(1);
+    } else if (argument instanceof DurationLiteral(long nanos) && nanos > 0) {
+      return nanos;
+    }
+    throw new QueryFailure("the second argument of integral() must be a positive duration like 1h");
+  }
+
   private static Transformation transformation(Call call, long intervalNanos) {
-    Transformation.Kind kind =
-        Stream.of(Transformation.Kind.values())
-            .filter(candidate -> candidate.functionName().equals(call.name()))
-            .findFirst()
-            .orElseThrow(() -> new QueryFailure(call.name() + "() is not supported in SELECT"));
+    Transformation.Kind kind = Transformation.Kind.named(call.name());
+    if (kind == null) {
+      throw new QueryFailure(
+          MathFunction.named(call.name()) == null
+              ? call.name() + "() is not supported in SELECT"
+              : call.name() + "() cannot be inside a transformation; use a subquery");
+    }
     boolean hasWindow = kind == Transformation.Kind.MOVING_AVERAGE;
     Expression argument = secondArgument(call, hasWindow || kind.isDerivative());
     if (hasWindow && argument instanceof Literal(Long window) && window > 1) {
@@ -109,6 +127,10 @@ record FieldFunction(
               .formatted(call.name(), expected, call.arguments().size()));
     }
     return call.arguments().size() == 2 ? call.arguments().getLast() : null;
+  }
+
+  boolean isIntegral() {
+    return aggregate != null && aggregate.kind() == Aggregate.Kind.INTEGRAL;
   }
 
   boolean isSelector() {

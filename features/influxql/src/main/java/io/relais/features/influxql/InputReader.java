@@ -69,7 +69,9 @@ final class InputReader {
       Column field = columnOf(function);
       boolean isRaw = function.aggregate() == null;
       rows.put(function, field != null && isRaw ? rawInput(function) : new GroupedRows());
-      if (field != null && !isRaw) {
+      if (field != null && function.isIntegral()) {
+        rows.put(function, integralRows(function, field));
+      } else if (field != null && !isRaw) {
         batches
             .computeIfAbsent(
                 new Batch(field, function.earlierBuckets()), unused -> new ArrayList<>())
@@ -167,7 +169,7 @@ final class InputReader {
     return rows;
   }
 
-  private static int bucketOf(long timeNanos, long[] starts) {
+  static int bucketOf(long timeNanos, long[] starts) {
     int index = Arrays.binarySearch(starts, timeNanos);
     return index >= 0 ? index : Math.max(0, -index - 2);
   }
@@ -236,6 +238,27 @@ final class InputReader {
     for (int i = 0; i < results.size(); i++) {
       sortAndFill(results.get(i), starts, batch.field, aggregates.get(i));
     }
+  }
+
+  private GroupedRows integralRows(FieldFunction function, Column field) {
+    Scan extended = withEarlierBuckets(function.earlierBuckets());
+    // Without buckets, InfluxDB gives the start of the range only to an integral of integers.
+    boolean isAtEpoch =
+        buckets == null && snapshot.typeOf(table.measurement(), field) != ValueType.INTEGER;
+    long[] starts = isAtEpoch ? new long[] {0} : bucketStarts(extended, field);
+    Map<Integer, List<Snapshot.Area>> areas = new HashMap<>();
+    snapshot.areas(
+        extended,
+        starts,
+        field,
+        (group, area) -> areas.computeIfAbsent(group, unused -> new ArrayList<>()).add(area));
+    double unitNanos = requireNonNull(function.aggregate()).argument();
+    var rows = new GroupedRows();
+    areas.forEach(
+        (group, ofGroup) ->
+            Integral.of(ofGroup, starts, unitNanos).forEach(row -> rows.add(group, row)));
+    rows.sortByTime(statement.isDescending());
+    return rows;
   }
 
   private QueryFailure splitSummaries() {

@@ -59,6 +59,9 @@ final class Projection {
       requireNumber(needsNumber, schema.typeOf(reference), reference, "arithmetic");
       int index = indexOf(references, reference);
       return inputs -> inputs[functions.size() + index];
+    } else if (expression instanceof Call call
+        && MathFunction.named(call.name()) instanceof MathFunction math) {
+      return compileMath(math, call.arguments());
     } else if (expression instanceof Call call) {
       FieldFunction function = FieldFunction.of(call, statement.groupBy().intervalNanos());
       Reference field = function.field();
@@ -80,6 +83,20 @@ final class Projection {
     }
     throw new QueryFailure(
         "SELECT supports only fields, tags, functions, and arithmetic on numbers; put names in double quotes, and comparisons in WHERE");
+  }
+
+  private Formula compileMath(MathFunction function, List<Expression> arguments) {
+    if (arguments.size() != function.arguments()) {
+      throw new QueryFailure(
+          "invalid number of arguments for %s, expected %s, got %s"
+              .formatted(function.functionName(), function.arguments(), arguments.size()));
+    }
+    Formula first = compile(arguments.getFirst(), true);
+    Formula second = arguments.size() == 1 ? inputs -> 0L : compile(arguments.getLast(), true);
+    return inputs ->
+        first.evaluate(inputs) instanceof Number a && second.evaluate(inputs) instanceof Number b
+            ? function.apply(a, b)
+            : null;
   }
 
   private static void requireNumber(

@@ -5,6 +5,7 @@ import io.relais.broker.control.ApiException;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueBudget;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -100,8 +101,15 @@ final class QueryEndpoint implements InfluxEndpoint {
               show.sources(), snapshot -> new ShowQuery(show, snapshot, nowNanos, valuesMax).run());
       case Statement.Select select ->
           read(
-              select.sources(),
-              snapshot -> new SelectQuery(select, snapshot, nowNanos, valuesMax).run());
+              select.allSources(),
+              snapshot ->
+                  new SelectQuery(
+                          select,
+                          snapshot,
+                          nowNanos,
+                          new ValueBudget(valuesMax),
+                          new ValueBudget(valuesMax))
+                      .run());
     };
   }
 

@@ -67,8 +67,10 @@ final class SelectList {
       columns.add(field);
     } else if (expression instanceof Call call) {
       boolean acceptsStrings =
-          FieldFunction.of(withField(call, new Reference("", Cast.FIELD)), groupBy.intervalNanos())
-              .acceptsStrings();
+          MathFunction.named(call.name()) == null
+              && FieldFunction.of(
+                      withField(call, new Reference("", Cast.FIELD)), groupBy.intervalNanos())
+                  .acceptsStrings();
       for (Reference reference : matching(innermost)) {
         if (schema.isField(reference)
             && (acceptsStrings || schema.typeOf(reference) != ValueType.STRING)) {

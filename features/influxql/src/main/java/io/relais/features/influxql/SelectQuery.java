@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs a `SELECT`. For each measurement, it groups the selected series, lets an [InputReader] read
 /// the rows of each function, and joins these rows by time.
 ///
-/// Owner: the query thread. Limits: one budget for what it reads, and one for what it returns.
+/// Owner: the query thread. Limits: one budget for what it returns, and one for what it reads,
+/// which includes all that its subqueries read and return.
 final class SelectQuery {
   private final Statement.Select statement;
   private final Snapshot snapshot;
@@ -36,13 +37,16 @@ final class SelectQuery {
   private final ValueBudget readBudget;
   private final ValueBudget resultBudget;
 
-  SelectQuery(Statement.Select statement, Snapshot snapshot, long nowNanos, long valuesMax) {
+  /// Runs the subqueries of the statement.
+  SelectQuery(
+      Statement.Select statement,
+      Snapshot stored,
+      long nowNanos,
+      ValueBudget readBudget,
+      ValueBudget resultBudget) {
     this.statement = statement;
-    this.snapshot = snapshot;
-    schema = new Schema(snapshot, statement.sources());
-    list = new SelectList(statement, schema);
-    projection = new Projection(statement, list, schema);
-    columnNames = list.names();
+    this.readBudget = readBudget;
+    this.resultBudget = resultBudget;
     var times = new TimeLiterals(nowNanos, statement.zone());
     where = WhereClause.of(statement.condition(), times);
     long interval = statement.groupBy().intervalNanos();
@@ -54,8 +58,33 @@ final class SelectQuery {
                 times.evaluate(statement.groupBy().offset()) % interval,
                 statement.zone());
     toNanos = buckets != null && where.toNanos() == WhereClause.NO_END ? nowNanos : where.toNanos();
-    readBudget = new ValueBudget(valuesMax);
-    resultBudget = new ValueBudget(valuesMax);
+    if (statement.subqueries().isEmpty()) {
+      snapshot = stored;
+      schema = new Schema(stored, statement.sources());
+    } else {
+      snapshot = runSubqueries(stored, nowNanos);
+      schema =
+          new Schema(
+              snapshot, List.of(new Statement.Source(new Namespace("", ""), new NameFilter.All())));
+    }
+    list = new SelectList(statement, schema);
+    projection = new Projection(statement, list, schema);
+    columnNames = list.names();
+  }
+
+  private Snapshot runSubqueries(Snapshot stored, long nowNanos) {
+    var results = new SubqueryResults(stored);
+    try {
+      var enclosing = new EnclosingQuery(statement, where.fromNanos(), toNanos);
+      for (Statement.Select subquery : statement.subqueries()) {
+        new SelectQuery(enclosing.complete(subquery), stored, nowNanos, readBudget, readBudget)
+            .run()
+            .forEach(results::add);
+      }
+    } catch (ArithmeticException e) {
+      throw TimeLiterals.outOfRange();
+    }
+    return results;
   }
 
   List<ResultSeries> run() {

@@ -57,6 +57,7 @@ final class ShowQuery {
       case TAG_KEYS -> forEachTable(List.of("tagKey"), this::tagKeys);
       case TAG_VALUES -> forEachTable(List.of("key", "value"), this::tagValues);
       case FIELD_KEYS -> forEachTable(List.of("fieldKey", "fieldType"), this::fieldKeys);
+      case SERIES -> result("", List.of("key"), schema.tables.stream().flatMap(this::seriesKeys));
     };
   }
 
@@ -89,6 +90,27 @@ final class ShowQuery {
 
   private static long countWithTag(List<Series> candidates, Reference tag) {
     return candidates.stream().filter(series -> series.tags().containsKey(tag.name())).count();
+  }
+
+  /// In line protocol, like `climate,room=living\ room`.
+  private Stream<Row> seriesKeys(Schema.Table table) {
+    return series(table, condition).stream()
+        .map(series -> seriesKey(table.measurement().name(), series))
+        .sorted(Schema.ORDER)
+        .map(Row::untimed);
+  }
+
+  private static String seriesKey(String measurement, Series series) {
+    var key = new StringBuilder(measurement.replaceAll("[, ]", "\\\\$0"));
+    series
+        .tags()
+        .forEach(
+            (tag, value) -> key.append(',').append(escape(tag)).append('=').append(escape(value)));
+    return key.toString();
+  }
+
+  private static String escape(String name) {
+    return name.replaceAll("[,= ]", "\\\\$0");
   }
 
   private Stream<Row> tagKeys(Schema.Table table) {

@@ -3,6 +3,7 @@ package io.relais.features.influxql;
 import io.relais.telemetry.history.Snapshot;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed statement.
@@ -20,11 +21,13 @@ sealed interface Statement {
       Page rows)
       implements Statement {}
 
+  /// @param sources empty if it reads subqueries
   /// @param rows from `LIMIT` and `OFFSET`
   /// @param series from `SLIMIT` and `SOFFSET`
   record Select(
       List<Field> fields,
       List<Source> sources,
+      List<Select> subqueries,
       @Nullable Expression condition,
       GroupBy groupBy,
       Fill fill,
@@ -32,13 +35,22 @@ sealed interface Statement {
       Page rows,
       Page series,
       ZoneId zone)
-      implements Statement {}
+      implements Statement {
+
+    /// Includes those of its subqueries.
+    List<Source> allSources() {
+      return Stream.concat(
+              sources.stream(), subqueries.stream().flatMap(inner -> inner.allSources().stream()))
+          .toList();
+    }
+  }
 
   enum Subject {
     MEASUREMENTS,
     TAG_KEYS,
     TAG_VALUES,
-    FIELD_KEYS
+    FIELD_KEYS,
+    SERIES
   }
 
   record Source(Namespace namespace, NameFilter measurements) {}

@@ -21,10 +21,11 @@ import tools.jackson.databind.JsonNode;
 
 /// Parses the supported statements of InfluxQL, and names the construct in all others.
 ///
-/// Owner: the thread of the request. Limits: [#CHARS_MAX] and [#STATEMENTS_MAX].
+/// Owner: the thread of the request. Limits: [#CHARS_MAX], [#STATEMENTS_MAX] and [#NESTING_MAX].
 final class StatementParser {
   private static final int CHARS_MAX = 65_536;
   private static final int STATEMENTS_MAX = 100;
+  private static final int NESTING_MAX = 8;
   private static final Set<String> WRITING =
       Set.of("ALTER", "CREATE", "DELETE", "DROP", "GRANT", "INSERT", "KILL", "REVOKE", "SET");
 
@@ -68,7 +69,7 @@ final class StatementParser {
 
   private Statement statement() {
     if (lexer.accept("SELECT")) {
-      return select();
+      return select(0);
     } else if (lexer.accept("SHOW")) {
       return show();
     } else if (WRITING.contains(nextKeyword())) {
@@ -92,7 +93,8 @@ final class StatementParser {
 
   // ---- SELECT
 
-  private Statement select() {
+  /// @param nesting how many statements enclose this one
+  private Statement.Select select(int nesting) {
     List<Field> fields =
         list(
             () ->
@@ -100,9 +102,11 @@ final class StatementParser {
                     expressions.expression(), lexer.accept("AS") ? lexer.identifier() : null));
     refuse("INTO");
     lexer.expect("FROM");
+    boolean hasSubqueries = lexer.isAt("(");
     return new Statement.Select(
         fields,
-        list(() -> source(defaults)),
+        hasSubqueries ? List.of() : list(() -> source(defaults)),
+        hasSubqueries ? list(() -> subquery(nesting + 1)) : List.of(),
         condition(),
         groupBy(),
         fill(),
@@ -112,10 +116,25 @@ final class StatementParser {
         zone());
   }
 
+  private Statement.Select subquery(int nesting) {
+    if (nesting > NESTING_MAX) {
+      throw lexer.error(
+          "the statement exceeds the limit of " + NESTING_MAX + " nested subqueries",
+          lexer.position());
+    }
+    if (!lexer.accept("(")) {
+      throw lexer.unsupported("a measurement next to a subquery");
+    }
+    lexer.expect("SELECT");
+    Statement.Select subquery = select(nesting);
+    lexer.expect(")");
+    return subquery;
+  }
+
   /// Reads `measurement`, `policy.measurement` or `database.policy.measurement`.
   private Source source(Namespace namespace) {
     if (lexer.isAt("(")) {
-      throw lexer.unsupported("a subquery");
+      throw lexer.unsupported("a subquery in SHOW or next to a measurement");
     }
     List<String> prefix = new ArrayList<>();
     NameFilter measurements = null;
@@ -284,7 +303,7 @@ final class StatementParser {
     throw lexer.error(
         "SHOW "
             + words
-            + " is not supported; expected DATABASES, RETENTION POLICIES, MEASUREMENTS, TAG KEYS, TAG VALUES or FIELD KEYS",
+            + " is not supported; expected DATABASES, RETENTION POLICIES, MEASUREMENTS, TAG KEYS, TAG VALUES, FIELD KEYS or SERIES",
         start);
   }
 

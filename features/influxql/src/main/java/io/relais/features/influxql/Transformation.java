@@ -7,6 +7,8 @@ import io.relais.telemetry.history.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A function that turns a sequence of values into another sequence. It skips empty buckets.
 ///
@@ -20,6 +22,18 @@ record Transformation(Kind kind, long argument) {
     MOVING_AVERAGE,
     CUMULATIVE_SUM;
 
+    static @Nullable Kind named(String name) {
+      return Stream.of(values())
+          .filter(kind -> kind.functionName().equals(name))
+          .findFirst()
+          .orElse(null);
+    }
+
+    /// Whether it needs a value from before the time range.
+    boolean looksBack() {
+      return this != CUMULATIVE_SUM;
+    }
+
     String functionName() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -32,7 +46,7 @@ record Transformation(Kind kind, long argument) {
   /// How many buckets before the time range it reads. InfluxDB reads only one for a moving average
   /// too, whatever its window.
   int earlierBuckets() {
-    return kind == Kind.CUMULATIVE_SUM ? 0 : 1;
+    return kind.looksBack() ? 1 : 0;
   }
 
   ValueType resultType(ValueType input) {

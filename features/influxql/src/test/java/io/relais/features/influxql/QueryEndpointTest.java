@@ -65,6 +65,20 @@ SELECT twice FROM odd | [[00:01,1],[00:01,2]]
 SELECT site, site::tag FROM odd WHERE site::tag = 'lyon' AND site::field = 5 | [[00:00,5,"lyon"]]
 SELECT id + 2 FROM odd WHERE id = 9007199254740993 | [[00:02,9007199254740995]]
 SELECT last(id), sum(id) FROM odd | [[00:00,9007199254740993,9007199254740993]]
+SELECT abs(rpm - 9) FROM plant | [[00:30,9],[01:00,2]]
+SELECT sqrt(temp) FROM plant WHERE site = 'oslo' | [[00:30,null]]
+SELECT mode(temp) FROM plant | [[00:00,-3.5]]
+SELECT integral(rpm) FROM plant | [[00:00,105]]
+SELECT integral(temp, 1m) FROM plant WHERE site = 'lyon' GROUP BY time(2m) ORDER BY time DESC | [[02:00,21.25],[00:00,42.75]]
+SELECT integral(temp, 1m) FROM plant GROUP BY site | [[00:00,64]] [[00:00,0]]
+SELECT sum(t), count(t) FROM (SELECT last(temp) AS t FROM plant GROUP BY time(2m), site) GROUP BY time(2m) | [[00:00,18.5,2],[02:00,21,1],[04:00,null,0]]
+SELECT sum(t) FROM (SELECT last(temp) AS t FROM plant GROUP BY site fill(previous)) GROUP BY time(2m) | [[00:00,18.5],[02:00,17.5],[04:00,17.5]]
+SELECT sum(a) + sum(b) FROM (SELECT min(temp) AS a, max(temp) AS b FROM plant GROUP BY *) | [[00:00,35]]
+SELECT max(t) FROM (SELECT mean(temp) AS t FROM plant GROUP BY time(2m)) WHERE time > '2024-01-01 00:00:45' | [[00:00,22]]
+SELECT sum(d) FROM (SELECT difference(temp) AS d FROM plant GROUP BY site) | [[00:00,1]]
+SELECT sum(half) FROM (SELECT rpm / 2 AS half FROM plant) | [[00:00,3.5]]
+SELECT * FROM (SELECT * FROM (SELECT temp FROM plant) WHERE temp > 20) WHERE temp < 22 | [[03:00,21]]
+SHOW SERIES FROM plant | [["plant,site=lyon"],["plant,site=oslo"]]
 SHOW FIELD KEYS FROM plant | [["rpm","integer"],["state","string"],["temp","float"]]
 SHOW TAG VALUES FROM plant WITH KEY = site WHERE time > now() - 1s | [["site","lyon"],["site","oslo"]]
 """)
@@ -87,6 +101,9 @@ SELECT 'temp' FROM plant | put names in double quotes
 SELECT temp FROM plant GROUP BY time(1m) | GROUP BY requires at least one aggregate function
 SELECT derivative(mean(temp)) FROM plant | requires a GROUP BY interval
 SELECT moving_average(temp) FROM plant | an integer greater than 1
+SELECT mean(abs(temp)) FROM plant | compute other values in a subquery
+SELECT pow(temp) FROM plant | expected 2, got 1
+SELECT temp FROM (SELECT temp FROM other.autogen.plant) | database not found: other
 SELECT percentile(temp, 101) FROM plant | a number from 0 to 100
 SELECT temp FROM plant WHERE time < 1s OR time > 2s | OR between time ranges is not supported
 SELECT temp FROM plant WHERE time > '2024-02-30' | '2024-02-30' is not a valid time
@@ -133,6 +150,7 @@ SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and th
       strings = {
         "SELECT mean(temp) FROM plant GROUP BY time(100ms)",
         "SELECT line FROM log",
+        "SELECT count(line) FROM (SELECT line FROM log)",
         "SELECT line FROM log ORDER BY time DESC LIMIT 90",
         "SELECT last(line) FROM log GROUP BY time(1s) fill(none)"
       })

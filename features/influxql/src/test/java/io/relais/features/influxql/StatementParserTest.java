@@ -29,15 +29,16 @@ class StatementParserTest {
       quoteCharacter = '`',
       textBlock =
 """
-SELECT max(m) FROM (SELECT mean(v) AS m FROM a) | a subquery is not supported (line 1, char 20)
+SELECT v FROM a, (SELECT v FROM b) | a subquery in SHOW or next to a measurement is not supported (line 1, char 18)
 SELECT v INTO b FROM a | INTO is not supported
-SELECT mean(abs(v)) FROM a | the function abs() is not supported
+SELECT mean(elapsed(v)) FROM a | the function elapsed() is not supported
 SELECT TOP(v, 3) FROM a | the function top() is not supported
 SELECT count(DISTINCT v) FROM a | distinct() is not supported
 SELECT v::integer FROM a | the cast ::integer is not supported
 SELECT v & 4 FROM a | a bitwise operator is not supported
 SELECT v FROM a ORDER BY v | only ORDER BY time is supported
-SHOW SERIES | SHOW SERIES is not supported
+SHOW SERIES CARDINALITY | CARDINALITY is not supported
+SHOW CONTINUOUS QUERIES | is not supported
 SHOW TAG VALUES CARDINALITY WITH KEY = a | CARDINALITY is not supported
 EXPLAIN SELECT v FROM a | EXPLAIN is not supported
 SHOW DATABASES; drop database relais | read-only, so DROP is not supported
@@ -68,6 +69,7 @@ SELECT v FROM /(?i)[a-温]/ | U+1C80
     assertRefused("SELECT " + "v".repeat(65_536), "the limit is 65536");
     assertRefused("SHOW DATABASES;".repeat(101), "the limit of 100 statements");
     assertRefused("SELECT " + "(".repeat(30_000), "the limit of 64 levels");
+    assertRefused("SELECT v FROM (".repeat(9), "the limit of 8 nested subqueries");
     assertRefused("SELECT " + "- ".repeat(30_000), "the limit of 64 levels");
     assertRefused("SELECT " + "v+".repeat(30_000), "the limit of 64 levels");
     assertRefused("SELECT v FROM /" + "(".repeat(30_000) + "/", "more than 100 groups");

@@ -15,7 +15,7 @@ final class AggregateSql {
   static boolean isInSummaries(Aggregate aggregate) {
     return switch (aggregate.kind()) {
       case COUNT, SUM, MEAN, MIN, MAX, FIRST, LAST, SPREAD -> true;
-      case MEDIAN, STDDEV, PERCENTILE -> false;
+      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL -> false;
     };
   }
 
@@ -35,7 +35,11 @@ final class AggregateSql {
       case STDDEV -> "coalesce(stddev_samp(%s), 'NaN'::DOUBLE)".formatted(value);
       case PERCENTILE ->
           "list_sort(list(%s))[floor(count(*) * '%s'::DOUBLE / 100 + 0.5)::BIGINT]"
-              .formatted(value, aggregate.percent());
+              .formatted(value, aggregate.argument());
+      case MODE ->
+          "if(count(DISTINCT %1$s) = count(*), min(%1$s), mode(%1$s ORDER BY time, %1$s))"
+              .formatted(value);
+      case INTEGRAL -> throw new IllegalStateException("An integral is built from areas");
     };
   }
 
@@ -50,7 +54,7 @@ final class AggregateSql {
       case FIRST -> valueAtMaximum("oldest", "-epoch_ns(since)", isOneSeries);
       case LAST -> valueAtMaximum("newest", "time", isOneSeries);
       case SPREAD -> "max(high) - min(low)";
-      case MEDIAN, STDDEV, PERCENTILE ->
+      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL ->
           throw new IllegalStateException("Summaries do not contain " + aggregate);
     };
   }
@@ -68,7 +72,7 @@ final class AggregateSql {
       case MAX -> "time, high";
       case FIRST -> "since, oldest";
       case LAST -> "time, newest";
-      case COUNT, SUM, MEAN, MEDIAN, SPREAD, STDDEV, PERCENTILE ->
+      case COUNT, SUM, MEAN, MEDIAN, SPREAD, STDDEV, PERCENTILE, MODE, INTEGRAL ->
           throw new IllegalStateException("Summaries have no point for " + selector);
     };
   }

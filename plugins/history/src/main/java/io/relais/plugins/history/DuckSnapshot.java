@@ -261,6 +261,47 @@ WHERE %1$s < last_bucket LIMIT 1
         : null;
   }
 
+  @Override
+  public void areas(Scan scan, long[] bucketStarts, Column field, AreaConsumer consumer) {
+    var sql = new ScanSql(scan);
+    if (sql.isEmpty()) {
+      return;
+    }
+    var unused = hasExpiredPoints(sql, List.of(field), "integral()");
+    String statement =
+"""
+SELECT group_key, bucket, min(t), min(v) FILTER (t0 IS NULL), max(t), min(v) FILTER (is_last), coalesce(sum((v + v0) / 2 * (t - t0)), 0)
+FROM (
+  SELECT *, lag(t) OVER w AS t0, lag(v) OVER w AS v0, lead(t) OVER w IS NULL AS is_last
+  FROM (SELECT group_key, series, %s AS bucket, epoch_ns(time) AS t, %s::DOUBLE AS v FROM %s)
+  WINDOW w AS (PARTITION BY group_key, bucket ORDER BY t, series))
+GROUP BY 1, 2
+"""
+            .formatted(
+                AggregateSql.bucketIndex(bucketStarts),
+                Columns.sql(field),
+                sql.withGroupKey(sql.points(List.of(field))));
+    readRows(
+        sql,
+        statement,
+        List.of(
+            ValueType.INTEGER,
+            ValueType.FLOAT,
+            ValueType.INTEGER,
+            ValueType.FLOAT,
+            ValueType.FLOAT),
+        (key, bucket, values) ->
+            consumer.accept(
+                sql.groupOfKey(key),
+                new Area(
+                    (int) bucket,
+                    (Long) requireNonNull(values[0]),
+                    (Double) requireNonNull(values[1]),
+                    (Long) requireNonNull(values[2]),
+                    (Double) requireNonNull(values[3]),
+                    (Double) requireNonNull(values[4]))));
+  }
+
   // ---- selectors
 
   @Override

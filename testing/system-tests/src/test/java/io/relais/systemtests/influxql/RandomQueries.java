@@ -79,7 +79,10 @@ final class RandomQueries {
         several(
             chance(8) ? 3 : 1,
             pick(";", "; ", ";\n"),
-            () -> chance(12) ? new Statement().show() : new Statement().select());
+            () ->
+                chance(12)
+                    ? new Statement().show()
+                    : chance(20) ? new Statement().nested() : new Statement().select());
     return new Request(
         query + maybe(3, ";"),
         chance(70) ? pick("", "ms") : pick("ns", "n", "u", "s", "m", "h"),
@@ -96,6 +99,10 @@ final class RandomQueries {
     private final String zone =
         maybe(30, chance(80) ? change.zone() : pick("Asia/Kolkata", "Asia/Kathmandu", "UTC"));
     private boolean hasOneGroup;
+    private boolean hasOneSeries;
+
+    /// In descending order, InfluxDB's integrals have the wrong sign.
+    private boolean hasIntegral;
 
     String show() {
       String on = maybe(15, word(" ON ") + name("relais"));
@@ -104,12 +111,13 @@ final class RandomQueries {
           maybe(40, word(" WHERE ") + several(2, word(pick(" AND ", " OR ")), this::tagCondition));
       String limit =
           maybe(20, word(" LIMIT ") + pick("1", "2", "100") + maybe(30, word(" OFFSET 1")));
-      return switch (random.nextInt(14)) {
+      return switch (random.nextInt(16)) {
         case 0 -> chance(50) ? word("SHOW DATABASES") : word("SHOW RETENTION POLICIES") + on;
         case 1, 2, 3 ->
             word("SHOW MEASUREMENTS") + on + maybe(60, measurementFilter()) + where + limit;
         case 4, 5, 6 -> word("SHOW TAG KEYS") + on + from + where + limit;
         case 7, 8 -> word("SHOW FIELD KEYS") + on + from;
+        case 9, 10 -> word("SHOW SERIES") + on + from + where + limit;
         default -> word("SHOW TAG VALUES") + on + from + keyFilter() + where + limit;
       };
     }
@@ -157,6 +165,8 @@ final class RandomQueries {
       }
       String source = source();
       hasOneGroup = groups.isEmpty() && !source.contains(",") && !source.contains("/");
+      hasOneSeries =
+          groups.size() == (hasBuckets ? 1 : 0) && !source.contains(",") && !source.contains("/");
       return word("SELECT ")
           + columns(shape)
           + word(" FROM ")
@@ -167,10 +177,83 @@ final class RandomQueries {
               : word(" GROUP BY ") + String.join(", ", chance(85) ? groups : groups.reversed()))
           + (hasBuckets ? fill() : "")
           + maybe(
-              20, word(" ORDER BY ") + "time" + word(pick(" DESC", " DESC", " DESC", " ASC", "")))
+              hasIntegral ? 0 : 20,
+              word(" ORDER BY ") + "time" + word(pick(" DESC", " DESC", " DESC", " ASC", "")))
           + ((isRaw && isOpen) || chance(12) ? limit(isRaw || hasBuckets) : "")
           + maybe(groups.isEmpty() ? 0 : 6, word(" SLIMIT ") + random.nextInt(1, 4))
           + (zone.isEmpty() ? "" : " tz('" + zone + "')");
+    }
+
+    /// A statement with a subquery, whose columns are `x` and `y`. InfluxDB 1.6 loses or repeats
+    /// rows if it merges series of buckets that have two aggregates or a fill, or into two
+    /// aggregates. It also truncates fractions that a subquery computes from integers.
+    String nested() {
+      long length = measurement.periodNanos() * random.nextInt(10, 60);
+      String range = closedRange(change.timeNanos() - random.nextLong(length), length);
+      boolean hasBuckets = chance(60);
+      boolean isRaw = !hasBuckets && chance(40);
+      boolean isAggregated = chance(65);
+      // An aggregate without buckets is empty in InfluxDB if an inner bucket starts before its
+      // range.
+      boolean isRangeInside = !hasBuckets && ((isAggregated && !isRaw) || chance(50));
+      String y = isAggregated && !isRaw ? "x" : "y";
+      // The outer buckets consist of whole inner ones.
+      boolean isDense = measurement.timing() == Timing.DENSE;
+      String innerBuckets = isDense ? "time(10s)" : pick("time(15m)", "time(30m)", "time(1h)");
+      String outerBuckets = isDense ? "time(1m)" : pick("time(1h)", "time(3h)", "time(1d)");
+      String allTags = measurement.tags().stream().map(this::name).collect(joining(", "));
+      boolean isMerged = !isRaw && chance(75);
+      boolean mergesAggregates = isMerged && isAggregated;
+      String innerFill = maybe(isMerged ? 0 : 40, pick(" fill(0)", " fill(previous)"));
+      Supplier<String> column =
+          () -> isAggregated ? innerAggregate() : pick("", "2 * ", "100 - ") + reference(floats());
+      String inner =
+          "SELECT %s AS x%s FROM %s%s GROUP BY %s"
+              .formatted(
+                  column.get(),
+                  y.equals("y") ? ", " + column.get() + " AS y" : "",
+                  name(measurement.name()),
+                  where(isRangeInside ? range : ""),
+                  isAggregated && (!hasBuckets || chance(70))
+                      ? innerBuckets + ", " + allTags + innerFill
+                      : allTags);
+      String tag = name(pick(measurement.tags()));
+      List<String> conditions = new ArrayList<>(isRangeInside ? List.of() : List.of(range));
+      if (chance(30)) {
+        conditions.add(
+            pick("x > 5", y + " <= 50.5", "x + 1 > " + y, tag + " = 'lyon'", tag + " =~ /l/"));
+      }
+      List<String> groups = new ArrayList<>(hasBuckets ? List.of(outerBuckets) : List.of());
+      // Rows with equal times have no defined order.
+      groups.addAll(!isMerged ? List.of("*") : chance(50) ? List.of(tag) : List.of());
+      return "SELECT %s FROM (%s)%s%s%s"
+          .formatted(
+              isRaw
+                  ? pick("*", "x", "x * y, y", "sin(x)", "difference(x)")
+                  : outerColumns(hasBuckets, y, !mergesAggregates),
+              inner,
+              conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions),
+              groups.isEmpty() ? "" : " GROUP BY " + String.join(", ", groups),
+              hasBuckets ? fill() : "");
+    }
+
+    private String innerAggregate() {
+      Field field =
+          pick(measurement.fields().stream().filter(one -> one.kind() != Kind.STRING).toList());
+      return call(pick("mean", "sum", "count", "max", "last"), reference(field));
+    }
+
+    private String outerColumns(boolean hasBuckets, String y, boolean hasTwo) {
+      Supplier<String> aggregate =
+          () ->
+              call(
+                  pick(
+                      "sum", "mean", "count", "median", "min", "max", "spread", "stddev", "first",
+                      "last"),
+                  pick("x", y));
+      return hasBuckets && chance(20)
+          ? transform(pick("difference", "derivative", "cumulative_sum"), aggregate.get())
+          : aggregate.get() + (hasTwo ? ", sum(" + y + ")" : "");
     }
 
     private long rangeLength(boolean isRaw) {
@@ -198,7 +281,7 @@ final class RandomQueries {
         case TOTALS, BUCKETS ->
             chance(8)
                 ? pick("mean", "mean", "count", "sum", "max", "last") + "(*)"
-                : aliased(this::aggregateColumn);
+                : chance(15) ? integral() : aliased(this::aggregateColumn);
         case TRANSFORMED_BUCKETS ->
             aliased(this::transformedAggregate) + maybe(12, ", " + aggregate(number()));
       };
@@ -244,8 +327,23 @@ final class RandomQueries {
         case 0 -> percentile();
         case 1, 2 -> call(pick("count", "first", "last"), reference(field(_ -> true)));
         case 3, 4 -> arithmetic(() -> aggregate(number()));
+        case 5 -> mode();
         default -> aggregate(number());
       };
+    }
+
+    /// Among equally frequent values, InfluxDB's unstable sort decides.
+    private String mode() {
+      return call("mode", reference(field(kind -> kind == Kind.DISTINCT_FLOAT)));
+    }
+
+    /// Points with equal times have no defined order. InfluxDB 1.6 interpolates integers wrongly,
+    /// and mixes up the series unless an integral is the only column of the only series.
+    private String integral() {
+      hasIntegral = true;
+      return measurement.timing() == Timing.SIMULTANEOUS || !hasOneSeries
+          ? aggregate(number())
+          : call("integral", reference(floats()) + pick("", ", 1m", ", 1h"));
     }
 
     private String aggregate(Field field) {
@@ -295,7 +393,18 @@ final class RandomQueries {
 
     private String arithmetic(Supplier<String> operand) {
       String first = operand.get();
-      return switch (random.nextInt(9)) {
+      return switch (random.nextInt(12)) {
+        // In InfluxDB 1.6, abs() does not change integers.
+        case 9 -> call(pick("abs", "sin", "cos", "atan", "sqrt"), first + " + 0.5");
+        // The offset avoids whole numbers, where rounding errors matter, and infinite logarithms.
+        case 10 -> call(pick("round", "floor", "ceil", "ln", "log2", "log10"), first + " + 0.0123");
+        case 11 ->
+            pick(
+                call("pow", first + ", 2"),
+                call("log", first + " + 0.0123, 3"),
+                call("atan2", first + ", 2.5"),
+                call(pick("tan", "asin", "acos"), first + " / 2000"),
+                call("exp", "atan(" + first + ")"));
         case 0 -> first + pick(" + ", " - ", " * ") + operand.get();
         case 1 -> first + " / (" + operand.get() + " + 0.123)"; // never zero up to rounding
         case 2 -> "(" + first + " - 32) * 5 / 9";
@@ -501,6 +610,10 @@ final class RandomQueries {
 
     private Field number() {
       return field(kind -> kind != Kind.STRING);
+    }
+
+    private Field floats() {
+      return field(kind -> kind != Kind.STRING && kind != Kind.INTEGER);
     }
 
     private Field field(Predicate<Kind> isWanted) {

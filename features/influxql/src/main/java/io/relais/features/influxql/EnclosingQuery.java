@@ -1,0 +1,129 @@
+package io.relais.features.influxql;
+
+import io.relais.features.influxql.Expression.Binary;
+import io.relais.features.influxql.Expression.Call;
+import io.relais.features.influxql.Expression.Cast;
+import io.relais.features.influxql.Expression.DurationLiteral;
+import io.relais.features.influxql.Expression.Junction;
+import io.relais.features.influxql.Expression.Literal;
+import io.relais.features.influxql.Expression.Reference;
+import io.relais.features.influxql.Statement.Field;
+import io.relais.features.influxql.Statement.GroupBy;
+import io.relais.features.influxql.Statement.Select;
+import io.relais.telemetry.history.PointFilter.Operator;
+import io.relais.telemetry.history.QueryFailure;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Passes to a subquery what InfluxQL lets it inherit: the time range, the tags of `GROUP BY`, the
+/// order, and the interval and the time zone unless it has its own.
+///
+/// @param toNanos the last time in the statement's range
+record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
+  private static final Reference TIME = new Reference("time", Cast.NONE);
+
+  /// @throws ArithmeticException if the time range cannot be extended
+  Select complete(Select subquery) {
+    if (subquery.isDescending() && !statement.isDescending()) {
+      throw new QueryFailure(
+          "subqueries must be ordered in the same direction as the query itself");
+    }
+    long interval = statement.groupBy().intervalNanos();
+    boolean aggregates = calls(subquery).anyMatch(EnclosingQuery::isAggregate);
+    // A transformation of raw values gets no buckets, but its unit and its earlier values do
+    // depend on the interval.
+    boolean passesInterval = interval > 0 && !subquery.groupBy().hasInterval();
+    boolean isRawWithInterval = passesInterval && !aggregates;
+    GroupBy buckets = passesInterval && aggregates ? statement.groupBy() : subquery.groupBy();
+    int earlier = earlierBuckets(statement) + (isRawWithInterval ? earlierBuckets(subquery) : 0);
+    return new Select(
+        isRawWithInterval
+            ? subquery.fields().stream().map(field -> withUnit(field, interval)).toList()
+            : subquery.fields(),
+        subquery.sources(),
+        subquery.subqueries(),
+        withRange(subquery.condition(), Math.multiplyExact(interval, earlier)),
+        new GroupBy(tags(subquery), buckets.intervalNanos(), buckets.offset()),
+        subquery.fill().mode() == Fill.Mode.NULL ? new Fill(Fill.Mode.NONE, null) : subquery.fill(),
+        statement.isDescending(),
+        subquery.rows(),
+        subquery.series(),
+        subquery.zone().equals(ZoneOffset.UTC) ? statement.zone() : subquery.zone());
+  }
+
+  /// A wildcard or a regular expression matches only the tags that the subquery returns.
+  private List<NameFilter> tags(Select subquery) {
+    return Stream.concat(
+            subquery.groupBy().tags().stream(),
+            statement.groupBy().tags().stream().filter(NameFilter.OneOf.class::isInstance))
+        .toList();
+  }
+
+  /// @param extraNanos how far transformations look back, in the order of the result
+  private @Nullable Expression withRange(@Nullable Expression condition, long extraNanos) {
+    List<Expression> all = new ArrayList<>(Stream.ofNullable(condition).toList());
+    boolean isDescending = statement.isDescending();
+    if (fromNanos != WhereClause.NO_START) {
+      long from = Math.subtractExact(fromNanos, isDescending ? 0 : extraNanos);
+      all.add(new Binary(TIME, Operator.GREATER_OR_EQUAL, new Literal(from)));
+    }
+    if (toNanos != WhereClause.NO_END) {
+      long to = Math.addExact(toNanos, isDescending ? extraNanos : 0);
+      all.add(new Binary(TIME, Operator.LESS_OR_EQUAL, new Literal(to)));
+    }
+    return all.isEmpty() ? null : new Junction(true, all);
+  }
+
+  private static boolean isAggregate(Call call) {
+    return FieldFunction.aggregateNamed(call.name()) != null;
+  }
+
+  /// The most that any of its functions needs.
+  private static int earlierBuckets(Select select) {
+    return calls(select)
+        .mapToInt(call -> (int) calls(call).filter(EnclosingQuery::looksBack).count())
+        .max()
+        .orElse(0);
+  }
+
+  private static boolean looksBack(Call call) {
+    Transformation.Kind kind = Transformation.Kind.named(call.name());
+    return kind != null && kind.looksBack();
+  }
+
+  private static Stream<Call> calls(Select select) {
+    return select.fields().stream().flatMap(field -> calls(field.expression()));
+  }
+
+  private static Stream<Call> calls(Expression expression) {
+    if (expression instanceof Call call) {
+      return Stream.concat(
+          Stream.of(call), call.arguments().stream().flatMap(EnclosingQuery::calls));
+    }
+    return expression instanceof Binary binary
+        ? Stream.concat(calls(binary.left()), calls(binary.right()))
+        : Stream.of();
+  }
+
+  private static Field withUnit(Field field, long unitNanos) {
+    return new Field(withUnit(field.expression(), unitNanos), field.alias());
+  }
+
+  private static Expression withUnit(Expression expression, long unitNanos) {
+    if (expression instanceof Binary(Expression left, Operator operator, Expression right)) {
+      return new Binary(withUnit(left, unitNanos), operator, withUnit(right, unitNanos));
+    } else if (expression instanceof Call(String name, List<Expression> given)) {
+      List<Expression> arguments = new ArrayList<>(given);
+      arguments.replaceAll(argument -> withUnit(argument, unitNanos));
+      Transformation.Kind kind = Transformation.Kind.named(name);
+      if (kind != null && kind.isDerivative() && arguments.size() == 1) {
+        arguments.add(new DurationLiteral(unitNanos));
+      }
+      return new Call(name, arguments);
+    }
+    return expression;
+  }
+}

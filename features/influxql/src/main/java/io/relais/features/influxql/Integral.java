@@ -1,0 +1,40 @@
+package io.relais.features.influxql;
+
+import io.relais.telemetry.history.Snapshot.Area;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Joins the areas of time buckets to the result of `integral()`. As in InfluxDB, the line between
+/// two buckets is cut where the earlier bucket ends, and its rest belongs to the later one. Buckets
+/// without points get no row.
+final class Integral {
+  private Integral() {}
+
+  /// @param areas of one group, in any order
+  /// @param starts the times of the rows, by bucket
+  /// @return ascending
+  static List<Row> of(List<Area> areas, long[] starts, double unitNanos) {
+    List<Area> sorted = areas.stream().sorted(Comparator.comparingInt(Area::bucket)).toList();
+    List<Row> rows = new ArrayList<>();
+    double carried = 0;
+    for (int i = 0; i < sorted.size(); i++) {
+      Area area = sorted.get(i);
+      double sum = carried + area.valueNanos();
+      if (i + 1 < sorted.size()) {
+        Area next = sorted.get(i + 1);
+        long border = starts[area.bucket() + 1];
+        double before = border - area.lastNanos();
+        double after = next.firstNanos() - border;
+        double atBorder =
+            area.lastValue() + (next.firstValue() - area.lastValue()) * before / (before + after);
+        sum += (area.lastValue() + atBorder) / 2 * before;
+        carried = (atBorder + next.firstValue()) / 2 * after;
+      } else if (area.lastNanos() == starts[area.bucket()]) {
+        break; // no time has passed in the last bucket
+      }
+      rows.add(Row.of(starts[area.bucket()], sum / unitNanos));
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,186 @@
+package io.relais.features.influxql;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.features.influxql.SubqueryTable.Point;
+import io.relais.telemetry.history.Aggregate;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Scan;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueType;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a statement read the results of its subqueries like stored points.
+///
+/// The subqueries have applied the start of the time range. A row can still be older, because it
+/// has the start time of its bucket, so only the first bucket of the statement excludes rows.
+///
+/// Owner: the query thread. Limits: the rows count in the budget of the statement.
+final class SubqueryResults implements Snapshot {
+  private interface BucketVisitor {
+    /// @param points ascending, and not empty
+    void visit(int group, int bucket, List<Point> points);
+  }
+
+  private final Snapshot stored;
+  private final Map<String, SubqueryTable> tables = new LinkedHashMap<>();
+
+  /// @param stored only for its timeout
+  SubqueryResults(Snapshot stored) {
+    this.stored = stored;
+  }
+
+  void add(ResultSeries result) {
+    tables.computeIfAbsent(result.name(), SubqueryTable::new).add(result);
+  }
+
+  @Override
+  public List<Measurement> measurements() {
+    return List.copyOf(tables.values());
+  }
+
+  @Override
+  public ValueType typeOf(Measurement measurement, Column field) {
+    return ((SubqueryTable) measurement).typeOf(field.name());
+  }
+
+  @Override
+  public void checkTimeout() {
+    stored.checkTimeout();
+  }
+
+  @Override
+  public void requirePoints(Scan scan, List<Column> fields, String purpose) {}
+
+  @Override
+  public boolean splitsSummary(Scan scan, long[] bucketStarts, Column field) {
+    return false;
+  }
+
+  @Override
+  public BitSet findSummarized(String measurement, List<io.relais.spi.Point> points) {
+    return new BitSet();
+  }
+
+  /// As in InfluxDB, this includes the rows that have none of the fields.
+  @Override
+  public void points(
+      Scan scan,
+      List<Column> fields,
+      long offset,
+      long end,
+      boolean newest,
+      PointConsumer consumer) {
+    Predicate<Point> filter = PointMatcher.of(scan.filter());
+    for (int group = 0; group < scan.groups().size(); group++) {
+      List<Point> points = matching(scan, group, filter);
+      for (long i = offset; i < Math.min(end, points.size()); i++) {
+        Point point = points.get((int) (newest ? points.size() - 1 - i : i));
+        pass(scan, group, point, fields, consumer);
+      }
+    }
+  }
+
+  @Override
+  public void aggregate(
+      Scan scan,
+      long[] bucketStarts,
+      Column field,
+      List<Aggregate> aggregates,
+      BucketConsumer consumer) {
+    ValueType type = typeOf(scan.measurement(), field);
+    forEachBucket(
+        scan,
+        bucketStarts,
+        field,
+        (group, bucket, points) -> {
+          @Nullable Object[] values = new Object[aggregates.size()];
+          for (int i = 0; i < values.length; i++) {
+            Aggregate aggregate = aggregates.get(i);
+            values[i] = type.after(aggregate).convert(Reducer.reduce(aggregate, points, field));
+          }
+          scan.budget().chargeRow(values);
+          consumer.accept(group, bucket, values);
+        });
+  }
+
+  @Override
+  public void areas(Scan scan, long[] bucketStarts, Column field, AreaConsumer consumer) {
+    forEachBucket(
+        scan,
+        bucketStarts,
+        field,
+        (group, bucket, points) -> consumer.accept(group, Reducer.area(bucket, points, field)));
+  }
+
+  @Override
+  public void select(
+      Scan scan,
+      long[] bucketStarts,
+      Aggregate selector,
+      List<Column> fields,
+      PointConsumer consumer) {
+    forEachBucket(
+        scan,
+        bucketStarts,
+        fields.getFirst(),
+        (group, bucket, points) -> {
+          Point selected = Reducer.select(selector, points, fields.getFirst());
+          if (selected != null) {
+            pass(scan, group, selected, fields, consumer);
+          }
+        });
+  }
+
+  private static void pass(
+      Scan scan, int group, Point point, List<Column> fields, PointConsumer consumer) {
+    @Nullable Object[] values = fields.stream().map(point::value).toArray();
+    scan.budget().chargeRow(values);
+    consumer.accept(group, point.series(), point.timeNanos(), values);
+  }
+
+  private void forEachBucket(Scan scan, long[] starts, Column field, BucketVisitor visitor) {
+    Predicate<Point> filter =
+        PointMatcher.of(scan.filter()).and(point -> point.value(field) != null);
+    for (int group = 0; group < scan.groups().size(); group++) {
+      Map<Integer, List<Point>> buckets = new TreeMap<>();
+      for (Point point : matching(scan, group, filter)) {
+        if (starts.length == 1 || point.timeNanos() >= starts[0]) {
+          buckets
+              .computeIfAbsent(
+                  InputReader.bucketOf(point.timeNanos(), starts), unused -> new ArrayList<>())
+              .add(point);
+        }
+      }
+      for (int bucket : buckets.keySet()) {
+        checkTimeout();
+        visitor.visit(group, bucket, requireNonNull(buckets.get(bucket)));
+      }
+    }
+  }
+
+  /// Oldest first.
+  private List<Point> matching(Scan scan, int group, Predicate<Point> filter) {
+    List<Point> points = new ArrayList<>();
+    for (Series series : scan.groups().get(group)) {
+      for (Point point : SubqueryTable.pointsOf(series)) {
+        checkTimeout();
+        if (point.timeNanos() <= scan.toNanos() && filter.test(point)) {
+          points.add(point);
+        }
+      }
+    }
+    points.sort(Comparator.comparingLong(Point::timeNanos));
+    return points;
+  }
+}

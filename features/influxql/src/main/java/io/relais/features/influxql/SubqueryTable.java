@@ -1,0 +1,135 @@
+package io.relais.features.influxql;
+
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.ValueType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The rows that subqueries have returned for one measurement. Their columns are its fields, and
+/// the tags of their `GROUP BY` are its tags.
+///
+/// Owner: the query thread.
+final class SubqueryTable implements Measurement {
+  /// @param results those with these tags, one for each subquery
+  private record ResultsWithTags(String key, SortedMap<String, String> tags, List<Result> results)
+      implements Series {
+    @Override
+    public List<Value> latest() {
+      throw new IllegalStateException("No query asks a subquery for its latest values");
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return this == other;
+    }
+
+    @Override
+    public int hashCode() {
+      return key.hashCode();
+    }
+  }
+
+  /// @param indexes of the values in a row, by the name of the column
+  private record Result(Map<String, Integer> indexes, List<Row> rows) {}
+
+  /// A row as a point of a series.
+  record Point(Series series, Map<String, Integer> indexes, Row row) {
+    long timeNanos() {
+      return row.timeNanos;
+    }
+
+    /// @return null if the row has no value of the field's type, or one that is not a number
+    @Nullable Object value(Column field) {
+      Integer index = indexes.get(field.name());
+      Object value = index == null ? null : row.values[index];
+      boolean fits = value instanceof String == (field.kind() == Column.Kind.TEXT);
+      return fits && !(value instanceof Double number && number.isNaN()) ? value : null;
+    }
+  }
+
+  private final String name;
+  private final NavigableMap<String, Series> series = new TreeMap<>();
+  private final Map<String, Column> tags = new LinkedHashMap<>();
+
+  /// Null for a column that has no value so far.
+  private final Map<String, @Nullable ValueType> types = new LinkedHashMap<>();
+
+  SubqueryTable(String name) {
+    this.name = name;
+  }
+
+  void add(ResultSeries result) {
+    Map<String, Integer> indexes = new HashMap<>();
+    for (int i = 0; i + 1 < result.columns().size(); i++) {
+      String column = result.columns().get(i + 1); // the first one is the time
+      indexes.put(column, i);
+      ValueType type = types.get(column);
+      for (Row row : result.rows()) {
+        type = widen(type, row.values[i]);
+      }
+      types.put(column, type);
+    }
+    SortedMap<String, String> values = new TreeMap<>(result.tags());
+    values.keySet().forEach(key -> tags.putIfAbsent(key, new Column(0, Column.Kind.TAG, key, key)));
+    values.values().removeIf(String::isEmpty);
+    Series same =
+        series.computeIfAbsent(
+            Series.key(values), key -> new ResultsWithTags(key, values, new ArrayList<>()));
+    ((ResultsWithTags) same).results.add(new Result(indexes, result.rows()));
+  }
+
+  /// As between measurements, float wins over integer, and integer over string.
+  private static @Nullable ValueType widen(@Nullable ValueType type, @Nullable Object value) {
+    if (value == null) {
+      return type;
+    }
+    ValueType own =
+        value instanceof String
+            ? ValueType.STRING
+            : value instanceof Long ? ValueType.INTEGER : ValueType.FLOAT;
+    return type == null || own.compareTo(type) < 0 ? own : type;
+  }
+
+  static List<Point> pointsOf(Series series) {
+    List<Point> points = new ArrayList<>();
+    for (Result result : ((ResultsWithTags) series).results) {
+      result.rows.forEach(row -> points.add(new Point(series, result.indexes, row)));
+    }
+    return points;
+  }
+
+  ValueType typeOf(String field) {
+    ValueType type = types.get(field);
+    return type == null ? ValueType.FLOAT : type;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public NavigableMap<String, Series> series() {
+    return series;
+  }
+
+  @Override
+  public List<Column> columns(Column.Kind kind) {
+    if (kind == Column.Kind.TAG) {
+      return List.copyOf(tags.values());
+    }
+    return types.keySet().stream()
+        .filter(field -> (typeOf(field) == ValueType.STRING) == (kind == Column.Kind.TEXT))
+        .map(field -> new Column(0, kind, field, field))
+        .toList();
+  }
+}
