@@ -83,6 +83,7 @@ class RightsTest {
       GET subscribe | operator | subscribe:read
       GET retained | viewer | retained:read
       DELETE retained | operator | retained:write
+      GET mqtt | operator | no scopes
       GET accounts | administrator | accounts:read
       POST accounts | administrator | no scopes
       PUT accounts/{username} | administrator | no scopes
