@@ -47,11 +47,16 @@ export function urlOf(listener: Listener, host = hostOf(listener)): string {
   return `${SCHEMES[listener.transport]}://${host.includes(":") ? `[${host}]` : host}:${parts(listener.address).port}${path}`;
 }
 
-/** The WebSocket listeners as this page reaches them. Those that use TLS as the page does come first. */
-export function webSocketUrls(listeners: readonly Listener[]): string[] {
+/** Sorts WebSocket addresses. Those that use TLS as the page does come first. */
+export function byFit(a: string, b: string): number {
   const fits = (url: string) => Number(url.startsWith("wss:") === (location.protocol === "https:"));
+  return fits(b) - fits(a);
+}
+
+/** The WebSocket listeners as this page reaches them, sorted by {@link byFit}. */
+export function webSocketUrls(listeners: readonly Listener[]): string[] {
   return listeners
     .filter((one) => one.transport.endsWith("websocket"))
     .map((one) => urlOf(one, bare(location.hostname)))
-    .sort((a, b) => fits(b) - fits(a));
+    .sort(byFit);
 }

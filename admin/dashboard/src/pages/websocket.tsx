@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { Cable, Pencil, Plug, Plus, Trash2, Unplug } from "lucide";
-import { webSocketUrls } from "../api/addresses";
+import { byFit, webSocketUrls } from "../api/addresses";
 import { call } from "../api/call";
 import { isHere } from "../api/cluster";
 import { relayUrl } from "../api/mqtt-relay";
@@ -19,7 +19,7 @@ export default function Websocket() {
   const words = t().websocket;
   const listeners = useAsked((signal) => call("GET /listeners", { query: { limit: 100 }, signal }), []);
   const direct = listeners.data && webSocketUrls(listeners.data.items.filter(isHere));
-  const urls = direct?.length && may("operator") ? [...direct, relayUrl()] : direct;
+  const urls = direct?.length && may("operator") ? [...direct, relayUrl()].sort(byFit) : direct;
   const [making, setMaking] = useState(false);
   const all = connections.value;
   const shown = all.find((one) => one.id === query("connection")) ?? all[0];

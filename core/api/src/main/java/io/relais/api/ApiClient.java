@@ -223,7 +223,7 @@ public final class ApiClient implements AutoCloseable {
           e);
     } catch (SSLException e) {
       throw new IOException(
-          "Cannot trust the certificate of the node at %s (TLS): %s"
+          "Cannot trust the certificate of the node at %s (TLS): %s. Give the certificate of its CA, for example with --cafile"
               .formatted(base, e.getMessage()),
           e);
     } catch (IOException e) {

@@ -62,7 +62,29 @@ final class Deployment {
     for (Map.Entry<String, JsonNode> member : fleet.members().entrySet()) {
       checkMember(member.getKey(), member.getValue());
     }
+    requireMajorityWithData();
     checkMachines();
+  }
+
+  /// Empty nodes do not vote, so they would wait for the others forever.
+  private void requireMajorityWithData() throws IOException {
+    List<String> members =
+        files.installed().stream()
+            .flatMap(known -> known.instances().stream())
+            .map(Instance::name)
+            .toList();
+    List<Installation> wiped =
+        fleet.all.stream()
+            .filter(one -> members.contains(one.name()) && !one.seen().claimed())
+            .toList();
+    if (!wiped.isEmpty()
+        && 2 * wiped.size() >= members.size()
+        && fleet.all.stream().anyMatch(one -> one.seen().joined())
+        && Fleet.firstUp(fleet.all) == null) {
+      throw new WrongCommandException(
+          "The hosts of %s are empty, so the cluster has no majority. If these hosts are right in %s, run `relais manager recover`"
+              .formatted(Survivors.names(wiped, " and "), files.file()));
+    }
   }
 
   void checkMachines() throws IOException {

@@ -86,6 +86,13 @@ final class Fleet {
     }
   }
 
+  /// Like [#awaitReady], for nodes whose data may lack the manager's API key.
+  void awaitStarted(List<Installation> some) throws IOException {
+    await(some, () -> firstUp(some) == null ? some.getFirst() : null);
+    ensureKey();
+    awaitReady(some);
+  }
+
   /// Waits until these nodes work, vote, and have caught up.
   void awaitReady(List<Installation> some) throws IOException {
     await(
@@ -216,7 +223,7 @@ final class Fleet {
             if (!signIn(api, secrets.firstPassword())
                 && !signIn(api, steps.dialog.adminPassword())) {
               throw new IOException(
-                  "the manager needs the current password of 'admin'; set RELAIS_PASSWORD");
+                  "the manager needs the current password of 'admin' (after a restore, its password in the backup); set RELAIS_PASSWORD");
             }
             secrets.setApiKey(
                 api.call(

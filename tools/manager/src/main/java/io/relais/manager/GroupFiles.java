@@ -78,7 +78,7 @@ public record GroupFiles(Home home, String name) {
     return folder().resolve(Secrets.FOR_DEVICES + ".crt");
   }
 
-  Path backups() {
+  public Path backups() {
     return folder().resolve("backups");
   }
 

@@ -171,9 +171,10 @@ final class Installation implements AutoCloseable {
 
   /// A failure that quotes the end of the node's log.
   IOException failure(String what) throws IOException {
+    String end = ask("last_words").indent(2).stripTrailing();
     return new IOException(
-        "%s %s. Its log ends with:\n%s"
-            .formatted(name(), what, ask("last_words").indent(2).stripTrailing()));
+        "%s %s. Its log %s"
+            .formatted(name(), what, end.isEmpty() ? "is empty" : "ends with:\n" + end));
   }
 
   /// Whether the last successful [#health] request used HTTPS.

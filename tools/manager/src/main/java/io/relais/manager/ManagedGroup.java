@@ -79,7 +79,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// For commands that may start nodes.
   private void lockConsistentGroup() throws IOException {
     lock();
-    RebuildProgress.read(files).requireDataInPlace();
+    RebuildProgress.read(files).requireDataInPlace(files);
   }
 
   private void save(Group changed) throws IOException {
@@ -277,7 +277,7 @@ public final class ManagedGroup implements AutoCloseable {
     deployment.run();
     if (!options.isDry) {
       files.keepCopy(group());
-      RebuildProgress.NONE.write(files);
+      RebuildProgress.NONE.write(files, List.of());
     }
   }
 
@@ -330,7 +330,7 @@ public final class ManagedGroup implements AutoCloseable {
     requireRelais();
     RebuildProgress progress = RebuildProgress.read(files);
     if (progress == RebuildProgress.RESTORE) {
-      progress.requireDataInPlace();
+      progress.requireDataInPlace(files);
     }
     if (group().packageId() == null) {
       throw new IOException("The group is not installed, so it has no data to recover");
@@ -339,10 +339,18 @@ public final class ManagedGroup implements AutoCloseable {
     // Hosts that come back in the middle of a recovery become part of it.
     if (progress != RebuildProgress.RECOVER && survivors.haveMajority(steps)) {
       if (progress != RebuildProgress.START || !survivors.lost().isEmpty()) {
-        throw new MajorityRunningException();
+        throw new WrongCommandException(
+            "A majority of the instances is running, so there is nothing to recover"
+                + (survivors.lost().isEmpty()
+                    ? ""
+                    : ". To replace a lost host, run `relais manager remove INSTANCE --force` and `relais manager add`"));
       }
       apply();
+      warnAboutLostHosts();
       return;
+    }
+    if (progress == RebuildProgress.NONE && !force) {
+      survivors.requireNoStartWouldHelp();
     }
     Rebuild rebuild = planRebuild(survivors, lost, force);
     rebuild.approveRecovery();
@@ -374,18 +382,27 @@ public final class ManagedGroup implements AutoCloseable {
 
   private void startRebuilt(Survivors survivors) throws IOException {
     if (!survivors.lost().isEmpty()) {
-      files.addLostInstances(survivors.lost().stream().map(node -> node.instance).toList());
+      files.addLostInstances(survivors.lostInstances());
     }
     for (Installation node : survivors.lost()) {
       forget(node.name());
     }
-    RebuildProgress.START.write(files);
-    deploy(reachable(List.of()));
-    survivors.warning().forEach(steps.dialog::tell);
+    RebuildProgress.START.write(files, List.of());
+    try {
+      deploy(reachable(List.of()));
+    } catch (IOException e) {
+      throw new WrongCommandException(e.getMessage() + "\n" + RebuildProgress.advice(files), e);
+    } finally {
+      warnAboutLostHosts();
+    }
     if (!survivors.lost().isEmpty() && group().provider().isCloud()) {
       steps.dialog.tell(
           "Run `relais manager apply` to delete what is left of the lost machines in the cloud.");
     }
+  }
+
+  private void warnAboutLostHosts() throws IOException {
+    Survivors.warning(files.lostInstances()).forEach(steps.dialog::tell);
   }
 
   // ---- running instances
@@ -403,7 +420,7 @@ public final class ManagedGroup implements AutoCloseable {
   private void awaitStarted(Fleet fleet, List<Installation> chosen) throws IOException {
     if (2 * fleet.all.stream().filter(one -> one.seen().isRunning() || chosen.contains(one)).count()
         > group().instances().size()) {
-      steps.step("wait until ready", () -> fleet.awaitReady(chosen));
+      steps.step("wait until ready", () -> fleet.awaitStarted(chosen));
     } else {
       steps.step("check for failed starts", () -> fleet.requireRunning(chosen));
       steps.dialog.tell(
@@ -601,6 +618,9 @@ public final class ManagedGroup implements AutoCloseable {
       }
       return;
     }
+    if (!group().provider().isCloud()) {
+      warnAboutLostHosts();
+    }
     steps.step(
         "delete the group's file, keys and backups",
         () -> {
@@ -633,6 +653,11 @@ public final class ManagedGroup implements AutoCloseable {
     steps.each(all, one -> found.put(one, GroupStatus.Entry.of(group(), one, advice)));
     return new GroupStatus(
         files.name(), group().provider(), all.stream().map(found::get).toList(), null);
+  }
+
+  /// What the user should do about a restore or a recovery that was interrupted; null: nothing.
+  public @Nullable String unfinishedWork() throws IOException {
+    return RebuildProgress.advice(files);
   }
 
   /// The first password of `admin`, unless it was shown before.

@@ -49,19 +49,42 @@ final class Rebuild {
             "  move their data aside, into " + nodes.getFirst().data + "/before-restore-TIME"),
         !survivors.lost().isEmpty(),
         "  start them with the data of the backup",
-        "Messages, sessions and users that are newer than the backup will be gone from the broker.");
+        "Messages, sessions and users that are newer than the backup will be gone from the broker."
+            + " Dashboard accounts, their passwords and API keys will be those of the backup.");
   }
 
   void restore(Backup backup) throws IOException {
     Installation first = nodes.getFirst();
     deployment.installPackages();
-    steps.step(first, "verify the backup and its key", () -> stage(backup, first));
-    suspendAll(RebuildProgress.RESTORE);
+    deployment.writeConfigurations();
+    verify(backup, first);
+    suspendAll(RebuildProgress.RESTORE, List.of(backup.file().toAbsolutePath().toString()));
     setAside(nodes, "before-restore-");
     steps.step(first, "put the backup in place", () -> first.call("use_backup"));
     if (!survivors.lost().isEmpty()) {
       replaceAuthority();
     }
+  }
+
+  private void verify(Backup backup, Installation node) throws IOException {
+    try {
+      steps.step(node, "verify the backup and its key", () -> stage(backup, node));
+    } catch (IOException e) {
+      String reason =
+          String.valueOf(e.getMessage())
+              .replaceAll("\\brelais: |\\. Everything else was.*", "")
+              .replaceFirst("\\S+/keys lacks a key that", "The manager lacks a key that");
+      boolean isAboutKey = reason.matches("(?s).*(passphrase|lacks a key|encryption key).*");
+      throw new WrongCommandException(
+          reason + "\nNo data was replaced." + (isAboutKey ? keyAdvice(backup) : ""), e);
+    }
+  }
+
+  private static String keyAdvice(Backup backup) {
+    return (backup.key().equals(new Backup.Passphrase(null))
+            ? " The manager has tried the passphrase and the key of this group."
+            : "")
+        + " Give the backup's --passphrase-file or --key-file. With --without-key, you must enter the stored secrets again";
   }
 
   private void stage(Backup backup, Installation node) throws IOException {
@@ -73,21 +96,8 @@ final class Rebuild {
       case Backup.NodeKeys(List<String> given) -> keys = String.join("\n", given);
       case Backup.NoKey _ -> {}
     }
-    String output;
-    try {
-      output = node.callOnData(backup.file(), "stage_backup", packageId(node), passphrase, keys);
-    } catch (IOException e) {
-      String reason =
-          String.valueOf(e.getMessage()).replaceAll("(?m)^relais: |\\. Everything else was.*", "");
-      boolean isAboutKey = reason.matches("(?is).*(passphrase|\\bkeys?\\b).*");
-      throw new IOException(
-          reason
-              + "\nNo data was replaced."
-              + (isAboutKey
-                  ? " Give the backup's --passphrase-file or --key-file. With --without-key, you must enter the stored secrets again"
-                  : ""),
-          e);
-    }
+    String output =
+        node.callOnData(backup.file(), "stage_backup", packageId(node), passphrase, keys);
     if (output.contains("encryption key is missing")) {
       steps.dialog.tell(
           "warning: the stored secrets cannot be read without their key; the secrets-missing alarm will list them");
@@ -127,7 +137,7 @@ final class Rebuild {
   void recover(boolean force) throws IOException {
     deployment.installPackages();
     deployment.writeConfigurations();
-    suspendAll(RebuildProgress.RECOVER);
+    suspendAll(RebuildProgress.RECOVER, List.of());
     Map<Installation, RecoveredData> recovered = new ConcurrentHashMap<>();
     steps.each(
         withData(),
@@ -155,7 +165,11 @@ final class Rebuild {
       return;
     }
     String reason = output.replaceFirst("^failed\n(relais: )?", "");
-    if (!force && !reason.contains("has no cluster data")) {
+    if (reason.contains("has no cluster data")) {
+      steps.dialog.tell(node.name() + " has no data, and will copy that of another instance.");
+      return;
+    }
+    if (!force) {
       throw new IOException(
           reason + "\nTo continue without the data of this instance, add --force");
     }
@@ -173,8 +187,8 @@ final class Rebuild {
     if (replacesAuthority) {
       plan.add("  replace the cluster's CA");
     }
-    plan.addAll(List.of(last, loss));
-    plan.addAll(survivors.warning());
+    plan.addAll(List.of(last + ", using the settings in " + files.file(), loss));
+    plan.addAll(Survivors.warning(survivors.lostInstances()));
     if (steps.isDry) {
       plan.forEach(steps.dialog::tell);
     } else if (steps.dialog.approves(plan)) {
@@ -188,7 +202,7 @@ final class Rebuild {
     return deployment.release(node).packageId();
   }
 
-  private void suspendAll(RebuildProgress progress) throws IOException {
+  private void suspendAll(RebuildProgress progress, List<String> arguments) throws IOException {
     steps.each(
         nodes,
         node ->
@@ -199,7 +213,11 @@ final class Rebuild {
                   node.stop();
                   node.call("suspend_node");
                 }));
-    progress.write(files);
+    List<String> all = new ArrayList<>(arguments);
+    if (!survivors.lost().isEmpty()) {
+      all.addAll(List.of("--lost", names(survivors.lost(), ",")));
+    }
+    progress.write(files, all);
   }
 
   private void setAside(List<Installation> some, String prefix) throws IOException {

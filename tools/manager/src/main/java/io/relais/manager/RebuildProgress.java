@@ -1,9 +1,13 @@
 package io.relais.manager;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// How far a [Rebuild] has come. While it replaces the data, the hosts cannot tell that their data
 /// does not belong together, so this is the only progress that the manager stores.
@@ -24,7 +28,7 @@ enum RebuildProgress {
       return NONE;
     }
     try {
-      return valueOf(Files.readString(file(files)).strip().toUpperCase(Locale.ROOT));
+      return valueOf(command(files).replaceFirst("(?s) .*", "").toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
       throw new IOException(
           file(files) + " is damaged; delete it, and run the interrupted restore or recovery again",
@@ -32,20 +36,34 @@ enum RebuildProgress {
     }
   }
 
-  void write(GroupFiles files) throws IOException {
+  private static String command(GroupFiles files) throws IOException {
+    return Files.readString(file(files)).strip();
+  }
+
+  /// @param arguments of the command, so that the user can repeat it
+  void write(GroupFiles files, List<String> arguments) throws IOException {
     if (this == NONE) {
       Files.deleteIfExists(file(files));
     } else {
-      PrivateFile.replace(file(files), word() + "\n");
+      PrivateFile.replace(file(files), word() + " " + Programs.quoted(arguments) + "\n");
     }
   }
 
-  /// Nodes that started now could create an empty cluster, or two clusters.
-  void requireDataInPlace() throws IOException {
-    if (this == RESTORE || this == RECOVER) {
-      throw new IOException(
+  /// What is left to do; null: nothing.
+  static @Nullable String advice(GroupFiles files) throws IOException {
+    return switch (read(files)) {
+      case NONE -> null;
+      case RESTORE, RECOVER ->
           "`relais manager %s` has not finished replacing the data; run that command again first"
-              .formatted(word()));
+              .formatted(command(files));
+      case START -> "The data is in place. To finish, run `relais manager apply`";
+    };
+  }
+
+  /// Nodes that started now could create an empty cluster, or two clusters.
+  void requireDataInPlace(GroupFiles files) throws IOException {
+    if (this == RESTORE || this == RECOVER) {
+      throw new WrongCommandException(requireNonNull(advice(files)));
     }
   }
 

@@ -45,6 +45,22 @@ record Survivors(List<Installation> reached, List<Installation> lost, List<Strin
         mayElect ? ELECTION_MAX : Duration.ZERO, () -> Fleet.firstUp(running) != null);
   }
 
+  /// A recovery can lose data and replaces the CA, so it is only for nodes that cannot start.
+  void requireNoStartWouldHelp() throws IOException {
+    boolean isSingle = reached.size() == 1 && lost.isEmpty();
+    List<Installation> intact =
+        reached.stream()
+            .filter(node -> node.seen().joined() || (isSingle && node.seen().claimed()))
+            .filter(node -> !node.seen().process().equals("failed"))
+            .toList();
+    List<Installation> stopped = intact.stream().filter(node -> !node.seen().isRunning()).toList();
+    if (!stopped.isEmpty() && 2 * intact.size() > reached.size() + lost.size()) {
+      throw new WrongCommandException(
+          "Enough instances still have their data, so run `relais manager start %s` instead. If that does not help, add --force"
+              .formatted(names(stopped, " ")));
+    }
+  }
+
   /// Requires that the user has named exactly the unreachable hosts as lost for good.
   ///
   /// @param named each is the name, the host or the address of an instance
@@ -64,16 +80,16 @@ record Survivors(List<Installation> reached, List<Installation> lost, List<Strin
               + "\nNo host responds. If all are lost, restore a backup into a new group");
     }
     if (!lost.stream().allMatch(node -> isNamed(node.instance, named))) {
-      throw new IOException(
+      throw new WrongCommandException(
           String.join("\n", problems)
-              + "\nIf these hosts may come back, wait for them, because they may have the newest data."
+              + "\nIf you can make these hosts reachable again, do that first, because they may have the newest data."
               + " If they are lost for good, add --lost "
               + names(lost, ","));
     }
     List<Installation> alive =
         reached.stream().filter(node -> isNamed(node.instance, named)).toList();
     if (!alive.isEmpty()) {
-      throw new IOException(
+      throw new WrongCommandException(
           "The host of %s responds, so it is not lost; leave it out of --lost"
               .formatted(names(alive, " and of ")));
     }
@@ -113,12 +129,16 @@ record Survivors(List<Installation> reached, List<Installation> lost, List<Strin
     return rest;
   }
 
-  /// Empty if no host is lost.
-  List<String> warning() {
+  List<Instance> lostInstances() {
+    return lost.stream().map(node -> node.instance).toList();
+  }
+
+  /// Empty if no instance is lost.
+  static List<String> warning(List<Instance> lost) {
     return lost.isEmpty()
         ? List.of()
         : List.of(
             "warning: if the hosts of %s came back, they could serve old data to devices. Keep them switched off, or reinstall them"
-                .formatted(names(lost, " and ")));
+                .formatted(lost.stream().map(Instance::name).collect(joining(" and "))));
   }
 }

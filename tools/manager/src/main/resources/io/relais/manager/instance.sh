@@ -86,7 +86,7 @@ checksum() { for file in "$1"/*.* "$1/environment"; do contents "$file"; done | 
 
 require_free() {
   ! is_ours || return 0
-  [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance"); remove it from that group first"
+  [ ! -s "$base/instance" ] || fail "this host already belongs to the instance $(cat "$base/instance"); remove it from that group first. If it was removed as lost, reinstall the host"
   require_fit
   [ ! -d "$data" ] || [ -z "$(ls -A "$data" | grep -vx lost+found)" ] || fail "$data contains data from another Relais installation; move it away first"
 }

@@ -130,7 +130,7 @@ class DisasterTest {
 
     for (User.Command other :
         List.of(ManagedGroup::apply, group -> group.start(List.of()), User.add("d"), recover())) {
-      assertThat(user.fails(other)).contains("`relais manager restore` has not finished");
+      assertThat(user.fails(other)).contains("`relais manager restore " + backup + "` has not");
     }
     user.runs(restore(backup, OWN_KEY));
 
@@ -191,14 +191,92 @@ class DisasterTest {
 
   @Test
   void only_force_skips_data_that_cannot_be_recovered() throws IOException {
-    user.installs("a", "b", "c");
-    user.runs(group -> group.stop(List.of()));
+    user.installs("a", "b", "c", "d");
+    destroy("c", "d");
     user.host("a").isDataCorrupt = true;
-    assertThat(user.fails(recover())).contains("lyon-1", "cannot be recovered", "add --force");
+    assertThat(user.fails(recover("c", "d")))
+        .contains("lyon-1", "cannot be recovered", "add --force");
 
-    user.runs(group -> group.recover(List.of(), true));
+    user.runs(group -> group.recover(List.of("c", "d"), true));
 
-    assertThat(user.states()).containsExactly("running", "running", "running");
+    assertThat(user.states()).containsExactly("running", "running");
+  }
+
+  @Test
+  void a_recovery_is_refused_if_starting_the_nodes_would_restore_the_majority() throws IOException {
+    user.installs("a", "b", "c");
+    user.runs(group -> group.stop(List.of("lyon-1")));
+    destroy("c");
+
+    assertThat(user.fails(recover("c"))).contains("run `relais manager start lyon-1`");
+
+    user.host("a").process = "failed";
+    user.runs(recover("c"));
+  }
+
+  @Test
+  void a_stopped_single_instance_is_not_sent_to_a_backup() throws IOException {
+    user.installs("a");
+    assertThat(user.fails(recover())).contains("nothing to recover").doesNotContain("remove");
+    user.runs(group -> group.stop(List.of()));
+
+    assertThat(user.fails(recover()))
+        .contains("run `relais manager start lyon-1`")
+        .doesNotContain("manager restore");
+  }
+
+  @Test
+  void hosts_that_were_wiped_are_not_installed_without_a_majority() throws IOException {
+    user.installs("a", "b", "c");
+    user.nodes.acknowledgeMessage();
+    user.host("b").wipe();
+    user.host("c").wipe();
+
+    assertThat(user.fails(ManagedGroup::apply)).contains("run `relais manager recover`");
+
+    assertThat(user.host("b").isBare()).isTrue();
+    user.runs(recover());
+    assertThat(messagesOn("a", "b", "c")).containsOnly(1);
+  }
+
+  @Test
+  void a_restore_with_invalid_settings_stops_no_node() throws IOException {
+    user.installs("a", "b", "c");
+    Path backup = backUp();
+    user.edits(file -> file + "settings: { typo: 1 }\n");
+    user.host("b").failures.put("configure", "typo is not a known setting");
+
+    assertThat(user.fails(restore(backup, OWN_KEY))).contains("typo is not a known setting");
+
+    assertThat(user.states()).containsOnly("running");
+  }
+
+  @Test
+  void a_restore_that_lacks_the_password_is_finished_by_apply_or_start() throws IOException {
+    user.installs("a", "b", "c");
+    Path backup = backUp();
+    user.nodes.keys.clear();
+    user.nodes.password = "of the backup";
+
+    assertThat(user.fails(restore(backup, OWN_KEY)))
+        .contains("password in the backup", "The data is in place", "`relais manager apply`");
+
+    user.adminPassword = "of the backup";
+    user.runs(group -> group.start(List.of()));
+    user.runs(ManagedGroup::apply);
+    assertThat(user.host("a").setAside).hasSize(1);
+  }
+
+  @Test
+  void the_warning_about_lost_hosts_survives_an_interruption_and_precedes_destroy()
+      throws IOException {
+    user.installs("a", "b", "c");
+    destroy("b", "c");
+    user.kills(recover("b", "c"), "send a test message");
+
+    assertThat(user.runs(recover("b", "c"))).contains("lyon-2 and lyon-3 came back");
+    assertThat(user.runs(group -> group.destroy(false, false)))
+        .contains("lyon-2 and lyon-3 came back");
   }
 
   @Test

@@ -15,6 +15,6 @@ final class DisasterOptions {
   @Option(
       names = "--force",
       description =
-          "Continue even if a lost host's cluster port is open, or if an instance's data cannot be recovered.")
+          "Continue even if a lost host's cluster port is open, if an instance's data cannot be recovered, or if stopped instances could form a majority.")
   boolean force;
 }

@@ -15,10 +15,10 @@ import io.relais.manager.GroupStatus;
 import io.relais.manager.Home;
 import io.relais.manager.Instance;
 import io.relais.manager.InvalidInputException;
-import io.relais.manager.MajorityRunningException;
 import io.relais.manager.ManagedGroup;
 import io.relais.manager.PlanDeclinedException;
 import io.relais.manager.Programs;
+import io.relais.manager.WrongCommandException;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -70,6 +70,11 @@ public final class ManagerCommand implements Callable<Integer> {
       "Sign in as admin with the password public. EMQX then asks for a new one.";
   private static final String ALL_IS = "Instance names. Default: all instances.";
 
+  private static final String IF_MISTYPED =
+      "\nIf a host is mistyped, run the same command with the right host.";
+  private static final String IF_OPENED =
+      "\nThe dashboard may be open on some nodes. To close it, use --dashboard loopback.";
+
   private interface Change {
     void make(ManagedGroup group) throws IOException;
   }
@@ -79,6 +84,9 @@ public final class ManagerCommand implements Callable<Integer> {
 
   /// The words of the command that continues after a failure; null: there is none, or no need.
   private volatile @Nullable List<String> resume;
+
+  /// What else may help after a failure.
+  private volatile String alternative = "";
 
   private ManagerCommand(String version) {
     this.version = version;
@@ -140,6 +148,10 @@ public final class ManagerCommand implements Callable<Integer> {
                       .collect(Collectors.joining(", ")));
           if (install) {
             resume = options.command("install");
+            if (made.provider() == Group.Provider.SSH) {
+              alternative = IF_MISTYPED;
+              group.onSave(() -> alternative = "");
+            }
             group.apply();
             summarize(group, options);
           } else if (!options.dryRun) {
@@ -170,6 +182,9 @@ public final class ManagerCommand implements Callable<Integer> {
           List<String> networks = dashboard.networksFor(group.group(), !options.group.yes);
           if (dashboard.access != null) {
             group.setDashboard(dashboard.access, networks);
+            if (dashboard.access == Group.Dashboard.HTTPS) {
+              group.onSave(() -> alternative = IF_OPENED);
+            }
           }
           if (file == null) {
             group.apply();
@@ -203,7 +218,12 @@ public final class ManagerCommand implements Callable<Integer> {
         group -> {
           group.add(machines.count(), machines.hosts);
           List<String> apply = options.command("apply");
-          group.onSave(() -> resume = apply); // adding again would create even more instances
+          alternative = machines.hosts.isEmpty() ? "" : IF_MISTYPED;
+          group.onSave(
+              () -> {
+                resume = apply; // adding again would create even more instances
+                alternative = "";
+              });
           group.apply();
           summarize(group, options);
         });
@@ -326,9 +346,14 @@ public final class ManagerCommand implements Callable<Integer> {
       @Parameters(
               arity = "0..1",
               paramLabel = "FILE",
-              description = "File or folder to write to. Default: the group's backups folder.")
-          @Nullable Path target)
+              description =
+                  "File to create or overwrite, or a folder. Default: the group's backups folder.")
+          @Nullable String name)
       throws IOException {
+    Path target = name == null ? null : Path.of(name);
+    if (name != null && name.endsWith("/") && !Files.isDirectory(Path.of(name))) {
+      throw new InvalidInputException("the folder " + name + " does not exist");
+    }
     GroupFiles files = options.group.files();
     change(
         options,
@@ -353,7 +378,8 @@ public final class ManagerCommand implements Callable<Integer> {
       @Mixin BackupKeyOptions key,
       @Mixin DisasterOptions disaster)
       throws IOException {
-    var backup = new Backup(file, key.key());
+    Path own = options.group.files().backups().resolve(file);
+    var backup = new Backup(Files.notExists(file) && Files.exists(own) ? own : file, key.key());
     change(
         options,
         group -> {
@@ -451,6 +477,7 @@ public final class ManagerCommand implements Callable<Integer> {
         print(Json.MAPPER.writeValueAsString(status));
       } else {
         table(List.of(status));
+        adviseOnOutage(group, status);
         print("\nThe group's file is " + option.files().file());
         nameAuthority(group.group(), option.files());
       }
@@ -458,6 +485,16 @@ public final class ManagerCommand implements Callable<Integer> {
           status.instances().stream()
               .allMatch(one -> one.state().equals("running") && one.problem() == null);
       return check && !isHealthy ? 1 : 0;
+    }
+  }
+
+  private void adviseOnOutage(ManagedGroup group, GroupStatus status) throws IOException {
+    String unfinished = group.unfinishedWork();
+    if (unfinished != null) {
+      print("\nA restore or a recovery is unfinished. " + unfinished);
+    } else if (status.instances().stream().anyMatch(one -> one.state().equals("no-quorum"))) {
+      print(
+          "\nMore than half of the instances must be running. If their hosts or disks are lost, run `relais manager recover`");
     }
   }
 
@@ -608,7 +645,7 @@ public final class ManagerCommand implements Callable<Integer> {
     } catch (PlanDeclinedException e) {
       throw new IOException(
           e.getMessage() + advice() + (Terminal.console() == null ? " --yes" : ""), e);
-    } catch (GroupBusy | MajorityRunningException | FileSystemException e) {
+    } catch (GroupBusy | WrongCommandException | FileSystemException e) {
       throw e;
     } catch (IOException | ApiFailure e) {
       if (options.dryRun) {
@@ -618,7 +655,7 @@ public final class ManagerCommand implements Callable<Integer> {
           terminal.steps() == 0
               ? ""
               : "\nThe steps marked 'done' above are finished. The log is " + files.log();
-      throw new IOException(e.getMessage() + done + advice(), e);
+      throw new IOException(e.getMessage() + done + alternative + advice(), e);
     } finally {
       resume = null;
     }
