@@ -86,7 +86,7 @@ public record GroupFiles(Home home, String name) {
   public List<Path> listBackups() throws IOException {
     return Home.list(backups()).stream()
         .filter(file -> file.toString().endsWith(".zip"))
-        .sorted(Comparator.comparing((Path file) -> file.toFile().lastModified()).reversed())
+        .sorted(Comparator.comparingLong((Path file) -> file.toFile().lastModified()).reversed())
         .toList();
   }
 

@@ -13,7 +13,7 @@ record RecoveredData(Instant logTime, long position, List<String> notes) {
   /// The time comes first, because a former leader can have many entries that no other node has
   /// confirmed, and still lack what a later leader has acknowledged.
   static final Comparator<RecoveredData> BY_AGE =
-      Comparator.comparing(RecoveredData::logTime).thenComparing(RecoveredData::position);
+      Comparator.comparing(RecoveredData::logTime).thenComparingLong(RecoveredData::position);
 
   static RecoveredData parse(String output) throws IOException {
     try {

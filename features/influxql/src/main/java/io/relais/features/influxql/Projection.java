@@ -59,10 +59,11 @@ final class Projection {
       requireNumber(needsNumber, schema.typeOf(reference), reference, "arithmetic");
       int index = indexOf(references, reference);
       return inputs -> inputs[functions.size() + index];
-    } else if (expression instanceof Call call
-        && MathFunction.named(call.name()) instanceof MathFunction math) {
-      return compileMath(math, call.arguments());
     } else if (expression instanceof Call call) {
+      MathFunction math = MathFunction.named(call.name());
+      if (math != null) {
+        return compileMath(math, call.arguments());
+      }
       FieldFunction function = FieldFunction.of(call, statement.groupBy().intervalNanos());
       Reference field = function.field();
       requireNumber(

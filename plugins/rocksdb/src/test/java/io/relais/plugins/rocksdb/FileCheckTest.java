@@ -101,7 +101,8 @@ class FileCheckTest {
 
   private Tables runAndKeepOpen(String script) {
     Tables tables = RocksTables.open(folder, 1 << 20);
-    for (char step : script.toCharArray()) {
+    for (int position = 0; position < script.length(); position++) {
+      char step = script.charAt(position);
       switch (step) {
         case 'w' -> write(tables);
         case 'f' -> tables.prepareCheckpoint();
