@@ -207,7 +207,7 @@ public final class AdminServer implements AdminListener {
     new ClientCalls(broker, audit).addTo(operations);
     new DeviceCalls(broker, audit, questions).addTo(operations);
     new MessageCalls(broker, audit, audience, inspectors).addTo(operations);
-    new MqttRelayCalls(node::openListeners, proxies::clientOf).addTo(operations);
+    new MqttRelayCalls(node::openListeners, proxies::clientOf, node.clock()).addTo(operations);
     new AccessCalls(
             broker, accounts, tokens, new Scopes(operations.all()), node.controls().rules(), audit)
         .addTo(operations);

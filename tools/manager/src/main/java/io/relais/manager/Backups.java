@@ -5,7 +5,6 @@ import io.relais.api.StoredSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ record Backups(GroupFiles files, Steps steps, Secrets secrets) {
     steps.step(
         "back up the data to " + folder,
         () -> {
-          download(from, Home.createPrivate(folder).resolve(timestamp() + ".zip"));
+          download(from, Home.createPrivate(folder).resolve(timestamp(steps) + ".zip"));
           for (Path old :
               Home.list(folder).reversed().stream()
                   .filter(file -> file.getFileName().toString().matches("[\\dT-]+Z\\.zip"))
@@ -36,7 +35,9 @@ record Backups(GroupFiles files, Steps steps, Secrets secrets) {
   Path take(Installation from, @Nullable Path target) throws IOException {
     Path place = target == null ? Home.createPrivate(files.backups()) : target.toAbsolutePath();
     Path file =
-        Files.isDirectory(place) ? place.resolve(files.name() + "-" + timestamp() + ".zip") : place;
+        Files.isDirectory(place)
+            ? place.resolve(files.name() + "-" + timestamp(steps) + ".zip")
+            : place;
     Group.require(
         Files.isDirectory(file.resolveSibling(".")), "the folder of " + file + " does not exist");
     steps.step(from, "back up the data to " + file, () -> download(from, file));
@@ -80,7 +81,7 @@ record Backups(GroupFiles files, Steps steps, Secrets secrets) {
   }
 
   /// The current time, for the name of a file.
-  static String timestamp() {
-    return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
+  static String timestamp(Steps steps) {
+    return steps.surroundings.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,8 @@ interface ManagerEnvironment {
 
   /// Like [System#nanoTime].
   long nanos();
+
+  Instant now();
 
   void pause(Duration time) throws InterruptedException;
 
@@ -80,6 +83,11 @@ interface ManagerEnvironment {
     @Override
     public long nanos() {
       return System.nanoTime();
+    }
+
+    @Override
+    public Instant now() {
+      return Instant.now();
     }
 
     @Override

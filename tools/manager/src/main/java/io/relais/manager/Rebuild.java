@@ -138,7 +138,7 @@ final class Rebuild {
     deployment.installPackages();
     deployment.writeConfigurations();
     suspendAll(RebuildProgress.RECOVER, List.of());
-    Map<Installation, RecoveredData> recovered = new ConcurrentHashMap<>();
+    Map<Installation, RecoveredLog> recovered = new ConcurrentHashMap<>();
     steps.each(
         withData(),
         node -> steps.step(node, "recover its data", () -> recover(node, force, recovered)));
@@ -147,21 +147,21 @@ final class Rebuild {
             .filter(recovered::containsKey)
             .max(
                 Comparator.comparing(
-                    node -> requireNonNull(recovered.get(node)), RecoveredData.BY_AGE))
+                    node -> requireNonNull(recovered.get(node)), RecoveredLog.BY_AGE))
             .orElseThrow(Rebuild::noData);
-    RecoveredData data = requireNonNull(recovered.get(newest));
+    RecoveredLog data = requireNonNull(recovered.get(newest));
     steps.dialog.tell("%s has the newest data, from %s.".formatted(newest.name(), data.logTime()));
     data.notes().forEach(note -> steps.dialog.tell("warning: " + newest.name() + ": " + note));
     setAside(nodes.stream().filter(node -> node != newest).toList(), "before-recovery-");
     replaceAuthority();
   }
 
-  private void recover(Installation node, boolean force, Map<Installation, RecoveredData> recovered)
+  private void recover(Installation node, boolean force, Map<Installation, RecoveredLog> recovered)
       throws IOException {
     String output =
         node.callOnData(null, "recover_data", packageId(node), deployment.release(node).id());
     if (output.startsWith("recovered\n")) {
-      recovered.put(node, RecoveredData.parse(output));
+      recovered.put(node, RecoveredLog.parse(output));
       return;
     }
     String reason = output.replaceFirst("^failed\n(relais: )?", "");
@@ -222,7 +222,7 @@ final class Rebuild {
 
   private void setAside(List<Installation> some, String prefix) throws IOException {
     String folder =
-        prefix + Backups.timestamp() + "-" + UUID.randomUUID().toString().substring(0, 4);
+        prefix + Backups.timestamp(steps) + "-" + UUID.randomUUID().toString().substring(0, 4);
     steps.each(
         some,
         node ->

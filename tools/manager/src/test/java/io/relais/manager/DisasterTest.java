@@ -157,10 +157,10 @@ class DisasterTest {
 
   @Test
   void a_later_entry_counts_more_than_a_longer_log() {
-    var formerLeader = new RecoveredData(Instant.ofEpochSecond(10), 500, List.of());
-    var follower = new RecoveredData(Instant.ofEpochSecond(12), 400, List.of());
+    var formerLeader = new RecoveredLog(Instant.ofEpochSecond(10), 500, List.of());
+    var follower = new RecoveredLog(Instant.ofEpochSecond(12), 400, List.of());
 
-    assertThat(RecoveredData.BY_AGE.compare(formerLeader, follower)).isNegative();
+    assertThat(RecoveredLog.BY_AGE.compare(formerLeader, follower)).isNegative();
   }
 
   @Test

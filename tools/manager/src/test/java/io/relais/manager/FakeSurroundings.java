@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -83,6 +84,11 @@ final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
   @Override
   public long nanos() {
     return nanos.get();
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now();
   }
 
   /// Longer than asked, so that a timeout takes few attempts.

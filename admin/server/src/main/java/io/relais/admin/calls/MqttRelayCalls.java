@@ -13,6 +13,7 @@ import io.relais.rest.Locality;
 import io.relais.rest.Operations;
 import io.relais.rest.http.Exchange;
 import io.relais.rest.http.SocketRelay;
+import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -32,15 +33,19 @@ public final class MqttRelayCalls {
 
   private final Supplier<List<OpenListener>> listeners;
   private final Function<Exchange, InetSocketAddress> clientAddress;
+  private final Clock clock;
   private final EventStream.Slots slots =
       new EventStream.Slots(
           CONNECTIONS_MAX, "MQTT connections through the dashboard are open already");
 
   /// @param clientAddress finds the address of a client behind a trusted proxy
   public MqttRelayCalls(
-      Supplier<List<OpenListener>> listeners, Function<Exchange, InetSocketAddress> clientAddress) {
+      Supplier<List<OpenListener>> listeners,
+      Function<Exchange, InetSocketAddress> clientAddress,
+      Clock clock) {
     this.listeners = listeners;
     this.clientAddress = clientAddress;
+    this.clock = clock;
   }
 
   public void addTo(Operations operations) {
@@ -78,7 +83,7 @@ public final class MqttRelayCalls {
       }
       socket.setTcpNoDelay(true);
       socket.getOutputStream().write(upgradeRequest(listener, headers).getBytes(UTF_8));
-      SocketRelay.run(exchange, socket, call::holds);
+      SocketRelay.run(exchange, socket, clock, call::holds);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.relais.rest.http;
 
+import io.relais.runtime.Clock;
 import io.relais.runtime.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,14 +27,14 @@ public final class SocketRelay {
   /// Returns when a side has closed its connection, and closes both.
   ///
   /// @param mayContinue is checked about once per second
-  public static void run(Exchange exchange, Socket target, BooleanSupplier mayContinue)
+  public static void run(Exchange exchange, Socket target, Clock clock, BooleanSupplier mayContinue)
       throws IOException, InterruptedException {
     HttpConnection connection = exchange.takeConnection();
     Thread upstream =
         Threads.light().name("relais-relay").start(() -> copyFromClient(connection, target));
     try (target) {
       target.setSoTimeout(CHECK_MILLIS);
-      if (copyToClient(target.getInputStream(), connection.out(), mayContinue)) {
+      if (copyToClient(target.getInputStream(), connection.out(), clock, mayContinue)) {
         // Closing with unread input would reset the connection, and could drop the last bytes.
         connection.shutdownOutput();
         upstream.join(CHECK_MILLIS);
@@ -45,16 +46,17 @@ public final class SocketRelay {
   }
 
   /// @return true if the input has ended, false if the client may not continue
-  private static boolean copyToClient(InputStream in, OutputStream out, BooleanSupplier mayContinue)
+  private static boolean copyToClient(
+      InputStream in, OutputStream out, Clock clock, BooleanSupplier mayContinue)
       throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
-    long checkedNanos = System.nanoTime();
+    long checkedNanos = clock.nanos();
     for (int count = 0; count >= 0; count = readOrTimeOut(in, buffer)) {
-      if (System.nanoTime() - checkedNanos >= TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS)) {
+      if (clock.nanos() - checkedNanos >= TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS)) {
         if (!mayContinue.getAsBoolean()) {
           return false;
         }
-        checkedNanos = System.nanoTime();
+        checkedNanos = clock.nanos();
       }
       out.write(buffer, 0, count);
       out.flush();

@@ -1,6 +1,7 @@
 package io.relais.features.influxql;
 
 import com.google.re2j.Pattern;
+import io.relais.broker.rewrite.Regexes;
 import io.relais.features.influxql.SubqueryTable.Point;
 import io.relais.telemetry.history.PointFilter;
 import io.relais.telemetry.history.PointFilter.Operand;
@@ -36,7 +37,7 @@ final class PointMatcher {
   private static Predicate<Point> ofComparison(PointFilter.Comparison comparison) {
     Operator operator = comparison.operator();
     if (operator.isMatch() && comparison.right() instanceof PointFilter.Constant(String regex)) {
-      Pattern pattern = Pattern.compile(regex);
+      Pattern pattern = Regexes.compile(regex);
       return point ->
           valueOf(comparison.left(), point) instanceof String text
               && pattern.matcher(text).find() == (operator == Operator.MATCHES);

@@ -9,16 +9,16 @@ import java.util.List;
 /// What `relais cluster recover` has kept on a node.
 ///
 /// @param notes what may be missing
-record RecoveredData(Instant logTime, long position, List<String> notes) {
+record RecoveredLog(Instant logTime, long position, List<String> notes) {
   /// The time comes first, because a former leader can have many entries that no other node has
   /// confirmed, and still lack what a later leader has acknowledged.
-  static final Comparator<RecoveredData> BY_AGE =
-      Comparator.comparing(RecoveredData::logTime).thenComparingLong(RecoveredData::position);
+  static final Comparator<RecoveredLog> BY_AGE =
+      Comparator.comparing(RecoveredLog::logTime).thenComparingLong(RecoveredLog::position);
 
-  static RecoveredData parse(String output) throws IOException {
+  static RecoveredLog parse(String output) throws IOException {
     try {
       String time = value("log time", output);
-      return new RecoveredData(
+      return new RecoveredLog(
           time.equals("never") ? Instant.EPOCH : Instant.parse(time),
           Long.parseLong(value("position", output)),
           output
