@@ -73,16 +73,15 @@ final class Deployment {
             .flatMap(known -> known.instances().stream())
             .map(Instance::name)
             .toList();
-    List<Installation> wiped =
-        fleet.all.stream()
-            .filter(one -> members.contains(one.name()) && !one.seen().claimed())
-            .toList();
-    if (!wiped.isEmpty()
+    List<Installation> known =
+        fleet.all.stream().filter(one -> members.contains(one.name())).toList();
+    List<Installation> wiped = known.stream().filter(one -> !one.seen().joined()).toList();
+    if (wiped.size() < known.size()
         && 2 * wiped.size() >= members.size()
-        && fleet.all.stream().anyMatch(one -> one.seen().joined())
+        && RebuildProgress.read(files) == RebuildProgress.NONE
         && Fleet.firstUp(fleet.all) == null) {
       throw new WrongCommandException(
-          "The hosts of %s are empty, so the cluster has no majority. If these hosts are right in %s, run `relais manager recover`"
+          "The hosts of %s have no data, so the cluster has no majority. If these hosts are right in %s, run `relais manager recover`"
               .formatted(Survivors.names(wiped, " and "), files.file()));
     }
   }

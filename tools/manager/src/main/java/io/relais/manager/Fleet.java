@@ -153,6 +153,9 @@ final class Fleet {
               ? "Check that the instances can reach each other on ports %d and %d"
                   .formatted(port, port + Instance.Ports.LOG_OFFSET)
               : BlockedPort.failure(blocked).getMessage();
+      if (blocked.isEmpty() && still.seen().joined()) {
+        advice += ". If half of them have lost their data, run `relais manager recover`";
+      }
       throw still.failure(
           "is not ready after %d s (--timeout)%s"
               .formatted(timeout.toSeconds(), all.size() == 1 ? "" : ". " + advice));
@@ -220,11 +223,7 @@ final class Fleet {
         "create the manager's API key",
         () -> {
           try (ApiClient api = anyUp().newApiClient()) {
-            if (!signIn(api, secrets.firstPassword())
-                && !signIn(api, steps.dialog.adminPassword())) {
-              throw new IOException(
-                  "the manager needs the current password of 'admin' (after a restore, its password in the backup); set RELAIS_PASSWORD");
-            }
+            signInAsAdmin(api);
             secrets.setApiKey(
                 api.call(
                         "POST",
@@ -242,21 +241,41 @@ final class Fleet {
         });
   }
 
-  private static boolean signIn(ApiClient api, @Nullable String password) throws IOException {
-    if (password == null) {
-      return false;
+  /// A password that the user has set comes first, because each wrong one lengthens a lockout.
+  private void signInAsAdmin(ApiClient api) throws IOException {
+    String given = steps.surroundings.environment().get("RELAIS_PASSWORD");
+    if ((given != null && signIn(api, given)) || signIn(api, secrets.firstPassword())) {
+      return;
     }
-    try {
-      api.withToken(
-          api.call("POST", "/api/v1/session", new Credentials("admin", password), JsonNode.class)
-              .path("token")
-              .asString(""));
-      return true;
-    } catch (ApiFailure e) {
-      if (isUnauthorized(e)) {
-        return false;
+    String asked = given == null ? steps.dialog.adminPassword() : null;
+    if (asked == null || !signIn(api, asked)) {
+      throw new IOException(
+          (given == null && asked == null ? "" : "the node has rejected the password; ")
+              + "the manager needs the current password of 'admin' (after a restore, its password in the backup); set RELAIS_PASSWORD");
+    }
+  }
+
+  /// Waits while earlier failures block the sign-in.
+  private boolean signIn(ApiClient api, String password) throws IOException {
+    var credentials = new Credentials("admin", password);
+    long endNanos = steps.surroundings.nanos() + timeout.toNanos();
+    while (true) {
+      try {
+        api.withToken(
+            api.call("POST", "/api/v1/session", credentials, JsonNode.class)
+                .path("token")
+                .asString(""));
+        return true;
+      } catch (ApiFailure e) {
+        if (isUnauthorized(e)) {
+          return false;
+        }
+        boolean isLockedOut = e.problem() != null && e.problem().status() == 429;
+        if (!isLockedOut || steps.surroundings.nanos() - endNanos > 0) {
+          throw e;
+        }
+        steps.pause(Duration.ofSeconds(1));
       }
-      throw e;
     }
   }
 

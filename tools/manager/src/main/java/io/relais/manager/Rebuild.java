@@ -128,9 +128,16 @@ final class Rebuild {
     return nodes.stream().filter(node -> node.seen().joined()).toList();
   }
 
-  private static IOException noData() {
-    return new IOException(
-        "No reachable instance has usable data of a cluster; run `relais manager restore` with a backup");
+  private IOException noData() {
+    Installation first = nodes.getFirst();
+    return new WrongCommandException(
+        nodes.size() == 1
+                && survivors.lost().isEmpty()
+                && first.seen().claimed()
+                && !first.seen().clustered()
+            ? "%1$s is not a cluster, so it has no majority to recover. If it is stopped, run `relais manager start %1$s`, and if that fails, see `relais manager logs`. Restore a backup only if its data is lost or damaged"
+                .formatted(first.name())
+            : "No reachable instance has usable data of a cluster; run `relais manager restore` with a backup");
   }
 
   /// @param force whether to continue without the data of a node that cannot be recovered
@@ -148,7 +155,7 @@ final class Rebuild {
             .max(
                 Comparator.comparing(
                     node -> requireNonNull(recovered.get(node)), RecoveredLog.BY_AGE))
-            .orElseThrow(Rebuild::noData);
+            .orElseThrow(this::noData);
     RecoveredLog data = requireNonNull(recovered.get(newest));
     steps.dialog.tell("%s has the newest data, from %s.".formatted(newest.name(), data.logTime()));
     data.notes().forEach(note -> steps.dialog.tell("warning: " + newest.name() + ": " + note));
@@ -203,21 +210,14 @@ final class Rebuild {
   }
 
   private void suspendAll(RebuildProgress progress, List<String> arguments) throws IOException {
-    steps.each(
-        nodes,
-        node ->
-            steps.step(
-                node,
-                "stop",
-                () -> {
-                  node.stop();
-                  node.call("suspend_node");
-                }));
+    steps.each(nodes, node -> steps.step(node, "stop", node::stop));
     List<String> all = new ArrayList<>(arguments);
     if (!survivors.lost().isEmpty()) {
       all.addAll(List.of("--lost", names(survivors.lost(), ",")));
     }
+    all.addAll(List.of("--group", files.name()));
     progress.write(files, all);
+    steps.each(nodes, node -> node.call("suspend_node"));
   }
 
   private void setAside(List<Installation> some, String prefix) throws IOException {

@@ -54,7 +54,7 @@ enum RebuildProgress {
     return switch (read(files)) {
       case NONE -> null;
       case RESTORE, RECOVER ->
-          "`relais manager %s` has not finished replacing the data; run that command again first"
+          "`relais manager %s` has not finished replacing the data; run that command again first, with its other options"
               .formatted(command(files));
       case START -> "The data is in place. To finish, run `relais manager apply`";
     };

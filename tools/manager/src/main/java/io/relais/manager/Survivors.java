@@ -47,10 +47,9 @@ record Survivors(List<Installation> reached, List<Installation> lost, List<Strin
 
   /// A recovery can lose data and replaces the CA, so it is only for nodes that cannot start.
   void requireNoStartWouldHelp() throws IOException {
-    boolean isSingle = reached.size() == 1 && lost.isEmpty();
     List<Installation> intact =
         reached.stream()
-            .filter(node -> node.seen().joined() || (isSingle && node.seen().claimed()))
+            .filter(node -> node.seen().joined())
             .filter(node -> !node.seen().process().equals("failed"))
             .toList();
     List<Installation> stopped = intact.stream().filter(node -> !node.seen().isRunning()).toList();

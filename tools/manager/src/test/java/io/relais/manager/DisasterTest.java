@@ -130,7 +130,8 @@ class DisasterTest {
 
     for (User.Command other :
         List.of(ManagedGroup::apply, group -> group.start(List.of()), User.add("d"), recover())) {
-      assertThat(user.fails(other)).contains("`relais manager restore " + backup + "` has not");
+      assertThat(user.fails(other))
+          .contains("`relais manager restore " + backup + " --group lyon` has not");
     }
     user.runs(restore(backup, OWN_KEY));
 
@@ -220,9 +221,11 @@ class DisasterTest {
     assertThat(user.fails(recover())).contains("nothing to recover").doesNotContain("remove");
     user.runs(group -> group.stop(List.of()));
 
-    assertThat(user.fails(recover()))
-        .contains("run `relais manager start lyon-1`")
-        .doesNotContain("manager restore");
+    for (boolean force : List.of(false, true)) {
+      assertThat(user.fails(group -> group.recover(List.of(), force)))
+          .contains("run `relais manager start lyon-1`")
+          .doesNotContain("manager restore", "--force");
+    }
   }
 
   @Test
@@ -237,6 +240,37 @@ class DisasterTest {
     assertThat(user.host("b").isBare()).isTrue();
     user.runs(recover());
     assertThat(messagesOn("a", "b", "c")).containsOnly(1);
+  }
+
+  @Test
+  void apply_names_the_recovery_if_most_installed_hosts_have_lost_their_data() throws IOException {
+    user.installs("a", "b", "c");
+    user.runs(group -> group.stop(List.of("lyon-2", "lyon-3")));
+    user.host("b").loseData();
+    user.host("c").loseData();
+
+    assertThat(user.fails(ManagedGroup::apply)).contains("run `relais manager recover`");
+
+    assertThat(user.host("b").isRunning()).isFalse();
+  }
+
+  @Test
+  void the_manager_does_not_lock_itself_out_with_its_old_password() throws IOException {
+    user.installs("a");
+    user.nodes.keys.clear();
+    user.nodes.password = "new";
+    user.nodes.lockout = 2;
+    user.adminPassword = "mistyped";
+    assertThat(user.fails(ManagedGroup::apply)).contains("has rejected the password");
+
+    user.adminPassword = "new";
+    user.runs(ManagedGroup::apply);
+
+    user.nodes.keys.clear();
+    user.nodes.wrongPasswords = 0;
+    user.surroundings.environment.put("RELAIS_PASSWORD", "new");
+    user.runs(ManagedGroup::apply);
+    assertThat(user.nodes.wrongPasswords).isZero();
   }
 
   @Test

@@ -322,7 +322,7 @@ final class FakeHost implements Host {
     loseData();
   }
 
-  private void loseData() {
+  void loseData() {
     hasData = false;
     hasJoined = false;
     hasRecovered = false;

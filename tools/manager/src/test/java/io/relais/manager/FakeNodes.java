@@ -43,6 +43,12 @@ final class FakeNodes {
   /// Of `admin`; null: the first one.
   @Nullable String password;
 
+  /// How many sign-ins it refuses after each wrong password.
+  int lockout;
+
+  int wrongPasswords;
+  private int lockedSignIns;
+
   /// How many changes of the members it still refuses.
   int refusals;
 
@@ -155,11 +161,16 @@ final class FakeNodes {
   }
 
   private void signIn(FakeHost host, String given, HttpExchange exchange) throws IOException {
-    if (password == null
+    if (lockedSignIns > 0) {
+      lockedSignIns--;
+      refuse(exchange, 429, "Too many attempts");
+    } else if (password == null
         ? host.file("environment").contains("PASSWORD=" + given + "\n")
         : password.equals(given)) {
       send(exchange, 200, Map.of("token", SESSION));
     } else {
+      wrongPasswords++;
+      lockedSignIns = lockout;
       refuse(exchange, 401, "Wrong password");
     }
   }

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread.
 final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
+  final Map<String, String> environment = new HashMap<>(Map.of("SCW_SECRET_KEY", "for the fake"));
   final FakeNodes nodes = new FakeNodes(this);
   final FakeTerraform cloud = new FakeTerraform(this);
   private final Map<String, FakeHost> hosts = new ConcurrentHashMap<>();
@@ -78,7 +80,7 @@ final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
 
   @Override
   public Map<String, String> environment() {
-    return Map.of("SCW_SECRET_KEY", "for the fake");
+    return environment;
   }
 
   @Override
