@@ -13,7 +13,7 @@ import java.io.IOException;
 /// @param newest the last format that it can read
 public record ClusterFormats(int written, int oldest, int newest) {
   /// This build, in a cluster that has switched on its newest format.
-  public static final ClusterFormats OWN = new ClusterFormats(5, 1, 5);
+  public static final ClusterFormats OWN = new ClusterFormats(6, 1, 6);
 
   /// The format that brought queues, replay, SCRAM, non-voting members and store format 6.
   public static final int SECOND = 2;
@@ -25,6 +25,9 @@ public record ClusterFormats(int written, int oldest, int newest) {
   /// The format that brought corrections of the history in streams, the history's present
   /// summaries, [Command.Evict] and store format 8.
   public static final int FIFTH = 5;
+
+  /// The format that brought databases for InfluxDB clients, and store format 9.
+  public static final int SIXTH = 6;
 
   public ClusterFormats writing(int format) {
     return new ClusterFormats(format, oldest, newest);

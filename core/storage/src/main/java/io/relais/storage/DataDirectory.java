@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the caller that opened it, who must close it after the tables.
 public final class DataDirectory implements AutoCloseable {
   /// The version of the data on disk, see docs/store.md.
-  public static final int FORMAT = 8;
+  public static final int FORMAT = 9;
 
   /// The file `format` while migrated tables replace the old ones. Earlier versions refuse it.
   private static final String REPLACING = "relais store format 1, being replaced by format 5\n";

@@ -12,7 +12,7 @@ public final class StoreFormat {
   static final int OLDEST = 5;
 
   /// Formats 2 to 4 were never released.
-  public static final List<Integer> KNOWN = List.of(FIRST, OLDEST, 6, 7, DataDirectory.FORMAT);
+  public static final List<Integer> KNOWN = List.of(FIRST, OLDEST, 6, 7, 8, DataDirectory.FORMAT);
 
   private static final String PREFIX = "relais store format ";
 
@@ -23,7 +23,10 @@ public final class StoreFormat {
     if (clusterFormat < ClusterFormats.FOURTH) {
       return clusterFormat < ClusterFormats.SECOND ? OLDEST : 6;
     }
-    return clusterFormat < ClusterFormats.FIFTH ? 7 : DataDirectory.FORMAT;
+    if (clusterFormat < ClusterFormats.SIXTH) {
+      return clusterFormat < ClusterFormats.FIFTH ? 7 : 8;
+    }
+    return DataDirectory.FORMAT;
   }
 
   /// The line that names a format in a data directory or a backup.

@@ -316,7 +316,7 @@ class PeersTest {
 
       try (Socket asking = server.accept()) {
         assertThat(HexFormat.of().formatHex(asking.getInputStream().readAllBytes()))
-            .isEqualTo("524c4333" + "020105" + "00026e31" + "0000" + "00");
+            .isEqualTo("524c4333" + "020106" + "00026e31" + "0000" + "00");
       }
     }
     assertThat(Peers.Request.values())

@@ -45,10 +45,10 @@ class UpgradeTest {
   private int published;
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @ValueSource(ints = {1, 2, 3, 4, 5})
   void nothing_is_lost_and_the_way_back_is_open_until_the_upgrade_is_finalized(int format)
       throws IOException {
-    Path previous = format == 4 ? PREVIOUS : null;
+    Path previous = format == 5 ? PREVIOUS : null;
     if (previous == null) {
       cluster.embed();
     }
@@ -70,6 +70,7 @@ class UpgradeTest {
     }
     String newKey =
         switch (format) {
+          case 5 -> "'telemetry.rules.home': {'database': true}";
           case 4 -> "'limits.topic-alias-outbound': 0";
           case 3 -> "'mqtt.subscription-identifiers': 'separate'";
           default -> REPUBLISH;
@@ -96,7 +97,7 @@ class UpgradeTest {
 
     for (String name : ALL) {
       await().atMost(TIMEOUT).until(() -> subscribeToQueue(name) == ReasonCode.granted(1));
-      assertThat(storeFormat(name)).hasContent("relais store format 8");
+      assertThat(storeFormat(name)).hasContent("relais store format 9");
     }
     change(cluster.api(first), newKey).is(200);
     restart(first, null);
@@ -154,7 +155,7 @@ class UpgradeTest {
       Files.writeString(
           membership,
           Files.readString(membership)
-              .replace("\n0 5\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
+              .replace("\n0 6\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
       Files.delete(cluster.home().resolve(name + "/membership")); // older versions have no copy
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
     }
@@ -183,7 +184,7 @@ class UpgradeTest {
   }
 
   private static String storeFormatOf(int clusterFormat) {
-    return "relais store format " + List.of(5, 6, 6, 7).get(clusterFormat - 1);
+    return "relais store format " + List.of(5, 6, 6, 7, 8).get(clusterFormat - 1);
   }
 
   private Path storeFormat(String node) {
