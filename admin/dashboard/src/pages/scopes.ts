@@ -8,7 +8,12 @@ type Role = NonNullable<Key["role"]>;
 export type Scope = { name: string; role: Role };
 
 const RANK: Record<Role, number> = { viewer: 0, operator: 1, administrator: 2 };
-const METRICS: Scope = { name: "metrics:read", role: "viewer" };
+
+/** The scopes of endpoints that the OpenAPI document does not describe. */
+const OTHERS: [string, Role][] = [
+  ["metrics:read", "viewer"],
+  ["points:write", "operator"],
+];
 
 type Described = { paths: Record<string, Record<string, { description?: string; security?: { bearer?: string[] }[] }>> };
 
@@ -21,7 +26,7 @@ export async function scopesOf(signal: AbortSignal): Promise<Scope[]> {
     throw new Failure(response.status, null);
   }
   const described = (await response.json()) as Described;
-  const found = new Map<string, Role>([[METRICS.name, METRICS.role]]);
+  const found = new Map<string, Role>(OTHERS);
   for (const operations of Object.values(described.paths)) {
     for (const operation of Object.values(operations)) {
       const role = /role (viewer|operator|administrator)/.exec(operation.description ?? "")?.[1] as Role | undefined;

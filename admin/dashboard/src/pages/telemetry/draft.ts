@@ -39,6 +39,7 @@ export type AlarmDraft = {
 /** A rule as it is typed. It also carries the keys that the form has no input for, so that saving keeps them. */
 export type Draft = Record<TextKey, string> & {
   filter: string;
+  database?: boolean | null;
   to: string[];
   retention: string;
   fields: FieldDraft[];

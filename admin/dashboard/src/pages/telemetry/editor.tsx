@@ -96,6 +96,7 @@ export function RuleEditor({
         }}
       >
         {!isNew && <DeclaredWarning kind="data-rules" name={name} />}
+        {draft.database && <p class="quiet">{words.databaseAbout}</p>}
         <div class="telemetry-head">
           <TextField
             label={t().common.name}
@@ -107,52 +108,64 @@ export function RuleEditor({
             required
             mono
           />
-          <TextField
-            label={t().common.filter}
-            hint={words.filterHint}
-            error={filterError}
-            placeholder="plant/{site}/{machine}"
-            value={draft.filter}
-            onInput={(filter) => change({ filter })}
-            required
-            mono
-          />
-        </div>
-        <div class="stack-s">
-          <h3>{words.preview}</h3>
-          {questions}
-          {preview.failure ? (
-            !filterError && <Problem of={preview.failure} />
-          ) : preview.messages ? (
-            <Preview messages={preview.messages} />
-          ) : (
-            <Loading />
+          {!draft.database && (
+            <TextField
+              label={t().common.filter}
+              hint={words.filterHint}
+              error={filterError}
+              placeholder="plant/{site}/{machine}"
+              value={draft.filter}
+              onInput={(filter) => change({ filter })}
+              required
+              mono
+            />
           )}
         </div>
+        {!draft.database && (
+          <div class="stack-s">
+            <h3>{words.preview}</h3>
+            {questions}
+            {preview.failure ? (
+              !filterError && <Problem of={preview.failure} />
+            ) : preview.messages ? (
+              <Preview messages={preview.messages} />
+            ) : (
+              <Loading />
+            )}
+          </div>
+        )}
         <div>
-          <More title={words.tryMessage}>
-            <div class="telemetry-head">
-              <TextField
-                label={t().common.topic}
-                value={example.topic}
-                onInput={(topic) => setExample({ ...example, topic })}
-                mono
-              />
-              <TextField
-                label={t().common.payload}
-                value={example.payload}
-                onInput={(payload) => setExample({ ...example, payload })}
-                lines={2}
-                mono
-              />
-            </div>
-          </More>
-          <Republishing {...part} />
+          {!draft.database && (
+            <>
+              <More title={words.tryMessage}>
+                <div class="telemetry-head">
+                  <TextField
+                    label={t().common.topic}
+                    value={example.topic}
+                    onInput={(topic) => setExample({ ...example, topic })}
+                    mono
+                  />
+                  <TextField
+                    label={t().common.payload}
+                    value={example.payload}
+                    onInput={(payload) => setExample({ ...example, payload })}
+                    lines={2}
+                    mono
+                  />
+                </div>
+              </More>
+              <Republishing {...part} />
+            </>
+          )}
           <Destinations {...part} />
-          <PayloadLayout {...part} />
-          <Conditions {...part} />
-          <Fields {...part} />
-          <TimeSource {...part} />
+          {!draft.database && (
+            <>
+              <PayloadLayout {...part} />
+              <Conditions {...part} />
+              <Fields {...part} />
+              <TimeSource {...part} />
+            </>
+          )}
           <Alarms {...part} fields={[...new Set([...stored, ...earlier])]} />
         </div>
         {saving.failure && <Problem of={saving.failure} />}

@@ -154,7 +154,7 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
     <Card title={words.definition}>
       <Facts
         of={[
-          [t().common.filter, <Name of={of.filter} mono />],
+          of.database ? [words.database, words.databaseAbout] : [t().common.filter, <Name of={of.filter} mono />],
           !!of.condition && [t().payloads.onlyIf, <Name of={of.condition} mono />],
           !!of.republish && [t().payloads.republish, <Name of={of.republish.topic} mono />],
           !!of.format && [t().payloads.format, formatName(of.format)],
@@ -162,7 +162,7 @@ function Definition({ of, setIn }: { of: RuleDefinition; setIn: string | null | 
           destinations(of).length > 0 && [words.destinations, <A href="/sinks">{destinations(of).join(", ")}</A>],
           destinations(of).includes(HISTORY) && [words.retention, retention],
           [words.fields, fields.length > 0 ? [fields, of.otherFields && words.andOthers] : words.allFields],
-          [
+          !of.database && [
             t().common.time,
             of.timeField ? <Name of={of.timeField + (of.timeUnit ? ` (${of.timeUnit})` : "")} mono /> : words.arrival,
           ],

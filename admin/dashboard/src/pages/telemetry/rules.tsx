@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { Plus } from "lucide";
 import { call } from "../../api/call";
 import { may } from "../../api/session";
-import type { TelemetryRule } from "../../api/types";
+import type { RuleDefinition, TelemetryRule } from "../../api/types";
 import { usePaged } from "../../api/use";
 import { at, go } from "../../route";
 import { t } from "../../text";
@@ -10,6 +10,7 @@ import { num, pace } from "../../text/format";
 import { A, Ago, Button, Card, List, Name, Page, State } from "../../ui";
 import { DeclaredBadge } from "../declared";
 import { useRates } from "../rates";
+import { NEVER } from "./draft";
 import { RuleEditor } from "./editor";
 import { destinations, HowToBegin, REFRESH_MILLIS } from "./shared";
 
@@ -24,7 +25,7 @@ export default function Rules() {
     (one) => one.name,
     (one) => one.received,
   );
-  const [adding, setAdding] = useState(false);
+  const [adding, setAdding] = useState<RuleDefinition | null>(null);
   const href = ({ name }: { name: string }) => at("/rules/:name", { name });
   return (
     <Page
@@ -32,9 +33,14 @@ export default function Rules() {
       about={words.rulesAbout}
       actions={
         may("administrator") && (
-          <Button kind="primary" icon={Plus} onClick={() => setAdding(true)}>
-            {words.addRule}
-          </Button>
+          <>
+            <Button icon={Plus} onClick={() => setAdding({ filter: "", database: true, retentionSeconds: NEVER })}>
+              {words.addDatabase}
+            </Button>
+            <Button kind="primary" icon={Plus} onClick={() => setAdding({ filter: "" })}>
+              {words.addRule}
+            </Button>
+          </>
         )
       }
     >
@@ -62,7 +68,7 @@ export default function Rules() {
               title: t().common.filter,
               width: "13rem",
               wide: true,
-              cell: (one) => <Name of={one.definition.filter} mono />,
+              cell: ({ definition }) => (definition.database ? words.database : <Name of={definition.filter} mono />),
             },
             {
               key: "to",
@@ -93,12 +99,12 @@ export default function Rules() {
       </Card>
       {adding && (
         <RuleEditor
-          title={words.addRule}
+          title={adding.database ? words.addDatabase : words.addRule}
           name=""
-          definition={{ filter: "" }}
+          definition={adding}
           isNew
           onSaved={(name) => go(href({ name }))}
-          onClose={() => setAdding(false)}
+          onClose={() => setAdding(null)}
         />
       )}
     </Page>

@@ -200,6 +200,10 @@ export const telemetry = {
   },
   nameHint: "Also used as the measurement name",
   nameTaken: "This name is taken. Choose another one.",
+  database: "Database",
+  addDatabase: "Add database",
+  databaseAbout:
+    "Telegraf, Home Assistant and other InfluxDB clients write to this database. They need an API key with the points:write scope.",
   filterHint: "A level like {site} matches anything and becomes a tag. {field} names the field.",
   preview: "Preview with the latest messages",
   pointTime: "Timestamp",

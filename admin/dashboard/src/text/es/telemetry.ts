@@ -203,6 +203,10 @@ export const telemetry: Text["telemetry"] = {
   },
   nameHint: "También es el nombre de la medición",
   nameTaken: "Este nombre ya existe. Elija otro.",
+  database: "Base de datos",
+  addDatabase: "Añadir base de datos",
+  databaseAbout:
+    "Telegraf, Home Assistant y otros clientes de InfluxDB escriben en esta base de datos. Necesitan una clave de API con el ámbito points:write.",
   filterHint: "Un nivel como {site} acepta cualquier valor y se convierte en etiqueta. {field} da nombre al campo.",
   preview: "Vista previa con los últimos mensajes",
   pointTime: "Hora del punto",

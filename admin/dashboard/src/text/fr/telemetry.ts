@@ -204,6 +204,10 @@ export const telemetry: Text["telemetry"] = {
   },
   nameHint: "C’est aussi le nom de la mesure",
   nameTaken: "Ce nom est déjà pris. Choisissez-en un autre.",
+  database: "Base de données",
+  addDatabase: "Ajouter une base de données",
+  databaseAbout:
+    "Telegraf, Home Assistant et d’autres clients InfluxDB écrivent dans cette base de données. Il leur faut une clé d’API avec la portée points:write.",
   filterHint: "Un niveau comme {site} accepte toute valeur et devient une étiquette. {field} nomme le champ.",
   preview: "Aperçu avec les derniers messages",
   pointTime: "Heure du point",

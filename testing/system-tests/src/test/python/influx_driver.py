@@ -1,9 +1,10 @@
 """Runs a scenario of InfluxClientsTest, and prints what the library returns.
 
-Usage: influx_driver.py PORT API_KEY read|frames|write
+Usage: influx_driver.py PORT API_KEY read|frames|write|database
 """
 import sys
 
+import pandas
 from influxdb import DataFrameClient, InfluxDBClient
 from influxdb.exceptions import InfluxDBClientError
 
@@ -63,7 +64,6 @@ def write(connection):
     point = {"measurement": "plant", "fields": {"temp": 30.5}}
     for method, arguments in (
         (client.write_points, {"points": [point]}),
-        (client.create_database, {"dbname": "other"}),
         (client.delete_series, {"measurement": "plant"}),
         (client.drop_measurement, {"measurement": "plant"}),
     ):
@@ -74,9 +74,33 @@ def write(connection):
             print(f"{method.__name__}: refused")
 
 
+def database(connection):
+    connection = {**connection, "database": "home"}
+    client = InfluxDBClient(**connection, gzip=True)
+    client.create_database("home")
+    # Home Assistant tests its connection with an empty batch.
+    print("empty batch:", client.write_points([]))
+    point = {"measurement": "°C", "time": "2024-01-01T00:00:00Z"}
+    for fields in {"value": 21.5, "on": True}, {"friendly_name_str": "Hall"}:
+        client.write_points([{**point, "fields": fields}], time_precision="s")
+    for row in client.query('SELECT * FROM "°C"').get_points():
+        print(sorted(row.items()))
+    try:
+        client.write_points([{**point, "fields": {"value": "unavailable"}}])
+    except InfluxDBClientError as error:
+        print("conflict:", error.code)
+
+    times = pandas.date_range("2024-01-01", periods=6000, freq="s", tz="UTC")
+    frame = pandas.DataFrame({"watts": range(6000)}, index=times)
+    DataFrameClient(**connection).write_points(frame, "meter", batch_size=5000)
+    result = client.query("SELECT count(watts) FROM meter")
+    print("frame:", next(result.get_points())["count"])
+
+
 if __name__ == "__main__":
     port, api_key, scenario = sys.argv[1:]
-    {"read": read, "frames": frames, "write": write}[scenario]({
+    scenarios = (read, frames, write, database)
+    {run.__name__: run for run in scenarios}[scenario]({
         "host": "127.0.0.1",
         "port": int(port),
         "username": "anything",

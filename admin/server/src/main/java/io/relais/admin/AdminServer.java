@@ -209,11 +209,11 @@ public final class AdminServer implements AdminListener {
     new MessageCalls(broker, audit, audience, inspectors).addTo(operations);
     new MqttRelayCalls(node::openListeners, proxies::clientOf, node.clock()).addTo(operations);
     new AccessCalls(
-            broker, accounts, tokens, new Scopes(operations.all()), node.controls().rules(), audit)
+            broker, accounts, tokens, new Scopes(operations), node.controls().rules(), audit)
         .addTo(operations);
     new UserCalls(broker, node.users(), audit, node.tenantMembers(), node.running())
         .addTo(operations);
-    new DeclarationCalls(node, tokens, new Scopes(operations.all()), signIns).addTo(operations);
+    new DeclarationCalls(node, tokens, new Scopes(operations), signIns).addTo(operations);
     new StoreCalls(node).addTo(operations);
     new BanCalls(broker, node.controls().bans(), audit).addTo(operations);
     new DropCalls(broker).addTo(operations);

@@ -181,9 +181,11 @@ public final class ApiClient implements AutoCloseable {
 
   private JsonNode upload(String method, String path, HttpRequest.BodyPublisher file)
       throws IOException {
+    // The node responds when it has processed the file, which may be compressed twentyfold.
+    Duration patience = LONG_TIMEOUT.plusSeconds(file.contentLength() / (32 << 10));
     HttpResponse<byte[]> response =
         send(
-            request(method, path, null).method(method, file).timeout(LONG_TIMEOUT).build(),
+            request(method, path, null).method(method, file).timeout(patience).build(),
             BodyHandlers.ofByteArray());
     if (response.statusCode() >= 300) {
       throw failure(response.statusCode(), response.body());

@@ -9,13 +9,14 @@ import tools.jackson.databind.JsonNode;
 
 /// A telemetry rule, as under `telemetry.rules` in the configuration. Null means the default.
 ///
-/// @param filter with named levels, like `plant/{site}/{machine}`
+/// @param filter with named levels, like `plant/{site}/{machine}`. Empty for a database
 /// @param to names of sinks, or `history`
 /// @param fields the fields to keep; default: all
 /// @param otherFields whether fields that are not listed are kept too
 /// @param timeField the field with the time of a point; default: the time is the arrival
 /// @param timeUnit `s`, `ms`, `us` or `ns`; default: the size of the number tells
 /// @param schema a JSON Schema, or its text
+/// @param database whether InfluxDB clients write the points, so that the rule reads no messages
 public record RuleDefinition(
     String filter,
     @Nullable List<String> to,
@@ -40,7 +41,62 @@ public record RuleDefinition(
     @JsonInclude(NON_NULL) @Nullable String condition,
     @JsonInclude(NON_NULL) @Nullable List<Computed> computed,
     @JsonInclude(NON_NULL) @Nullable Republish republish,
-    @JsonInclude(NON_NULL) @Nullable String readingPath) {
+    @JsonInclude(NON_NULL) @Nullable String readingPath,
+    @JsonInclude(NON_NULL) @Nullable Boolean database) {
+
+  public RuleDefinition(
+      String filter,
+      @Nullable List<String> to,
+      @Nullable Long retentionSeconds,
+      @Nullable List<Field> fields,
+      @Nullable Boolean otherFields,
+      @Nullable String timeField,
+      @Nullable String timeUnit,
+      @Nullable List<Condition> alarms,
+      @Nullable String format,
+      @Nullable String proto,
+      @Nullable String protoMessage,
+      @Nullable String readings,
+      @Nullable String nameField,
+      @Nullable String valueField,
+      @Nullable List<String> tags,
+      @Nullable List<String> ignore,
+      @Nullable String timeZone,
+      @Nullable String timeFormat,
+      @Nullable Long summaryRetentionSeconds,
+      @Nullable JsonNode schema,
+      @Nullable String condition,
+      @Nullable List<Computed> computed,
+      @Nullable Republish republish,
+      @Nullable String readingPath) {
+    this(
+        filter,
+        to,
+        retentionSeconds,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        format,
+        proto,
+        protoMessage,
+        readings,
+        nameField,
+        valueField,
+        tags,
+        ignore,
+        timeZone,
+        timeFormat,
+        summaryRetentionSeconds,
+        schema,
+        condition,
+        computed,
+        republish,
+        readingPath,
+        null);
+  }
+
   public RuleDefinition(
       String filter,
       @Nullable List<String> to,

@@ -100,7 +100,8 @@ public final class ConfigurationCalls {
         .getOrDefault(key, value);
   }
 
-  private synchronized void refresh() {
+  /// Applies a revision that another node has stored, if this node has not done that yet.
+  public synchronized void refresh() {
     running.follow();
   }
 

@@ -9,6 +9,7 @@ import io.relais.rest.http.Exchange;
 import io.relais.rest.http.Refusals;
 import io.relais.rest.http.WebServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +44,7 @@ public final class ApiRouter implements WebServer.Handler {
   /// Larger bodies share a common limit.
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
-  private static final int LARGE_BYTES_MAX = 32 << 20;
+  static final int LARGE_BYTES_MAX = 32 << 20;
   private static final int HEAP_PART_OF_ANSWERS = 8;
   private static final int QUERY_CHARS_MAX = 8_192;
   private static final String SCHEME = "Bearer ";
@@ -51,6 +53,7 @@ public final class ApiRouter implements WebServer.Handler {
   private final List<Operation> operations;
   private final CallForwarder nodes;
   private final Map<String, ForeignEndpoint> foreignEndpoints;
+  private final Set<String> foreignScopes;
   private final Authenticator authenticator;
   private final Refusals refusals;
   private final ByteBudget largeBodies = new ByteBudget(LARGE_BYTES_MAX);
@@ -67,6 +70,10 @@ public final class ApiRouter implements WebServer.Handler {
     this.nodes = nodes;
     this.operations = List.copyOf(operations.all());
     this.foreignEndpoints = operations.foreign();
+    this.foreignScopes =
+        operations.foreignPermissions().stream()
+            .map(ForeignEndpoint.Permission::scope)
+            .collect(Collectors.toCollection(TreeSet::new));
     this.authenticator = new Authenticator(callers);
     this.refusals = refusals;
   }
@@ -95,7 +102,9 @@ public final class ApiRouter implements WebServer.Handler {
     } catch (RejectedExecutionException | InterruptedException e) {
       LOG.debug("The node stopped before it responded to a request: {}", e.toString());
     } catch (Exception e) {
-      LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
+      // Without the query, which can contain an API key.
+      LOG.error(
+          "{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI().getRawPath(), e);
       fail(exchange, ApiException.internal(), foreign);
     }
   }
@@ -179,29 +188,62 @@ public final class ApiRouter implements WebServer.Handler {
         () -> nodes.handle(operation, call));
   }
 
-  private void answerForeign(Exchange exchange, ForeignEndpoint endpoint) throws IOException {
+  private void answerForeign(Exchange exchange, ForeignEndpoint endpoint)
+      throws IOException, InterruptedException {
     endpoint.headers().forEach(exchange.getResponseHeaders()::set);
-    if (!Set.of("GET", "HEAD", "POST").contains(exchange.getRequestMethod())) {
-      throw ApiException.methodNotAllowed("GET, HEAD, POST");
+    List<String> methods = endpoint.takesData() ? List.of("POST") : List.of("GET", "HEAD", "POST");
+    if (!methods.contains(exchange.getRequestMethod())) {
+      throw ApiException.methodNotAllowed(String.join(", ", methods));
     }
-    String scope = endpoint.scope();
-    if (scope == null) {
-      answers.send(exchange, "", endpoint, Map.of());
+    List<ForeignEndpoint.Permission> permissions = endpoint.permissions();
+    if (permissions.isEmpty()) {
+      sendForeign(exchange, endpoint, null, Map.of(), InputStream.nullInputStream());
       return;
     }
-    Caller caller = authenticator.authenticate(exchange, true);
+    Caller caller = authenticator.authenticateForeign(exchange, foreignScopes);
     if (caller.mustChange()) {
       throw ApiException.passwordChangeRequired();
     }
-    caller.needs(Role.VIEWER, scope);
+    if (permissions.stream().noneMatch(permission -> permission.isHeldBy(caller))) {
+      permissions.getFirst().require(caller);
+    }
+    if (endpoint.takesData()) {
+      try (var body = new DataBody(largeBodies)) {
+        sendForeign(
+            exchange,
+            endpoint,
+            caller,
+            FormParameters.of(exchange, new byte[0]),
+            body.read(exchange));
+      }
+      return;
+    }
     long large = reserveBody(exchange, BODY_BYTES_MAX);
     try {
       Map<String, String> parameters = FormParameters.of(exchange, body(exchange, BODY_BYTES_MAX));
-      exchange.keepPlace();
-      answers.send(exchange, caller.name(), endpoint, parameters);
+      sendForeign(exchange, endpoint, caller, parameters, InputStream.nullInputStream());
     } finally {
       largeBodies.giveBack(large);
     }
+  }
+
+  private void sendForeign(
+      Exchange exchange,
+      ForeignEndpoint endpoint,
+      @Nullable Caller caller,
+      Map<String, String> parameters,
+      InputStream data)
+      throws IOException, InterruptedException {
+    if (caller != null) {
+      exchange.keepPlace();
+    }
+    var call = new Call(exchange, Map.of(), Map.of(), caller, new byte[0], () -> true);
+    answers.send(
+        exchange,
+        caller == null ? "" : caller.name(),
+        endpoint,
+        new ForeignEndpoint.Request(
+            call, exchange.getRequestMethod().equals("POST"), parameters, data));
   }
 
   /// The decoded parts of the path.

@@ -5,17 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.broker.control.ApiException;
 import io.relais.rest.http.Exchange;
 import java.util.Base64;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the caller of a request from its `Authorization` header.
 ///
 /// A browser remembers Basic credentials, and sends them even if another website causes the
-/// request. So only some read-only endpoints accept them, and never in a cross-site request.
+/// request. So only a few endpoints accept them, and never in a cross-site request.
 ///
 /// Owner: any thread.
 final class Authenticator {
   private static final String BASIC = "Basic ";
+  private static final String TOKEN = "Token ";
+  private static final String NOT_A_KEY =
+      "The password is not a valid API key; the password of an account does not work here";
 
   private final Function<String, @Nullable Caller> callers;
 
@@ -43,11 +47,49 @@ final class Authenticator {
     return caller;
   }
 
-  private Caller authenticateBasic(Exchange exchange) {
+  /// Also accepts the two further ways in which InfluxDB clients send an API key: the scheme
+  /// `Token`, and the parameter `p`.
+  ///
+  /// @param urlScopes the scopes that a key may have if it is in the URL, where proxies can log it
+  /// @throws ApiException if the credentials are missing or wrong
+  Caller authenticateForeign(Exchange exchange, Set<String> urlScopes) {
+    String header = exchange.getRequestHeaders().getFirst("Authorization");
+    if (header != null && header.regionMatches(true, 0, TOKEN, 0, TOKEN.length())) {
+      // InfluxDB 1.8 expects USER:PASSWORD.
+      return apiKey(
+          exchange, header.substring(Math.max(TOKEN.length(), header.lastIndexOf(':') + 1)).trim());
+    }
+    String password = header == null ? FormParameters.password(exchange) : null;
+    if (password == null) {
+      return authenticate(exchange, true);
+    }
+    Caller caller = apiKey(exchange, password);
+    if (caller.scopes() == null || !urlScopes.containsAll(caller.scopes())) {
+      throw ApiException.unauthorized(
+          "An API key in the URL must be limited to the scopes %s, because proxies log URLs; create such a key, or use Basic authentication"
+              .formatted(String.join(" and ", urlScopes)));
+    }
+    return caller;
+  }
+
+  private Caller apiKey(Exchange exchange, String key) {
+    refuseOtherSites(exchange);
+    Caller caller = callers.apply(key);
+    if (caller == null || caller.keyId() == null) {
+      throw ApiException.unauthorized(NOT_A_KEY);
+    }
+    return caller;
+  }
+
+  private static void refuseOtherSites(Exchange exchange) {
     if (Locality.isOfAnotherSite(exchange) || Locality.isReferredByAnotherSite(exchange)) {
       throw ApiException.unauthorized(
-          "Requests from other websites cannot use Basic authentication; send the API key as a bearer token");
+          "Requests from other websites must send the API key as a bearer token");
     }
+  }
+
+  private Caller authenticateBasic(Exchange exchange) {
+    refuseOtherSites(exchange);
     String password = basicPassword(exchange);
     Caller caller = password == null ? null : callers.apply(password);
     if (caller != null && caller.keyId() != null) {
@@ -57,8 +99,8 @@ final class Authenticator {
     exchange.getResponseHeaders().add("WWW-Authenticate", "Basic realm=\"relais\"");
     throw ApiException.unauthorized(
         password == null
-            ? "Send an API key in the header 'Authorization: Bearer KEY', or as the password of Basic authentication with any user name; other schemes and credentials in the URL are ignored"
-            : "The password is not a valid API key; the password of an account does not work here");
+            ? "Send an API key in the header 'Authorization: Bearer KEY', or as the password of Basic authentication with any user name"
+            : NOT_A_KEY);
   }
 
   private static @Nullable String basicPassword(Exchange exchange) {

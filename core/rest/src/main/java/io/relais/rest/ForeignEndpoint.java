@@ -1,28 +1,52 @@
 package io.relais.rest;
 
+import io.relais.api.Role;
+import io.relais.broker.control.ApiException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// An endpoint outside `/api/v1` that speaks the JSON protocol of another product. It shares the
-/// credentials and memory limits of the API, but is not in the OpenAPI document. It must not change
-/// anything, because it accepts Basic authentication.
+/// credentials and memory limits of the API, but is not in the OpenAPI document. It accepts Basic
+/// authentication, so it may change something only in a POST request, for which browsers always
+/// reveal whether another website has caused it.
 public interface ForeignEndpoint {
-  /// The scope that an API key with scopes needs, besides the `viewer` role.
+  /// A scope, and the lowest role that can use it.
+  record Permission(Role role, String scope) {
+    public boolean isHeldBy(Caller caller) {
+      return caller.role().includes(role) && caller.hasScope(scope);
+    }
+
+    /// @throws ApiException if the caller lacks it
+    public void require(Caller caller) {
+      caller.needs(role, scope);
+    }
+  }
+
+  /// @param parameters those of the URL, and those of a form in the body, without credentials
+  /// @param data the decompressed body, if the endpoint [takes data][#takesData]. It is in memory
+  record Request(Call call, boolean isPost, Map<String, String> parameters, InputStream data) {}
+
+  /// The caller needs one of these.
   ///
-  /// @return null if the endpoint needs no credentials. It then gets no parameters either
-  @Nullable String scope();
+  /// @return empty if the endpoint needs no credentials. It then gets no caller and no parameters
+  List<Permission> permissions();
+
+  /// Whether the endpoint accepts only POST, with a body that is not a form.
+  default boolean takesData() {
+    return false;
+  }
 
   /// Headers for every response, including errors.
   Map<String, String> headers();
 
   /// Runs on a virtual thread, so it may block.
   ///
-  /// @param parameters those of the URL, and those of a form in the body
   /// @param response is sent when this method returns. If it stays empty, the status is 204
   /// @throws ApiException to send an error instead
-  void handle(Map<String, String> parameters, OutputStream response) throws IOException;
+  void handle(Request request, OutputStream response) throws IOException, InterruptedException;
 
   /// The body of an error response, which is sent as JSON.
   Object error(String message);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the parameters of a [ForeignEndpoint] from a form in the body and from the URL. If a name
 /// appears twice, the first value counts.
@@ -16,6 +17,7 @@ import java.util.Objects;
 /// Limits: [#PARAMETERS_MAX] in the form, and as many in the URL.
 final class FormParameters {
   private static final String FORM = "application/x-www-form-urlencoded";
+  private static final String PASSWORD = "p";
   private static final int PARAMETERS_MAX = 100;
 
   private FormParameters() {}
@@ -28,7 +30,15 @@ final class FormParameters {
     Map<String, String> parameters = new HashMap<>();
     read(new String(body, UTF_8), parameters);
     read(Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), ""), parameters);
+    parameters.remove(PASSWORD);
     return parameters;
+  }
+
+  /// The password in the URL; null: there is none.
+  static @Nullable String password(Exchange exchange) {
+    Map<String, String> parameters = new HashMap<>();
+    read(Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), ""), parameters);
+    return parameters.get(PASSWORD);
   }
 
   private static void read(String encoded, Map<String, String> parameters) {

@@ -8,7 +8,6 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -59,11 +58,11 @@ final class JsonResponses {
 
   /// Sends what a foreign endpoint writes, within the same limit.
   void send(
-      Exchange exchange, String caller, ForeignEndpoint endpoint, Map<String, String> parameters)
-      throws IOException {
+      Exchange exchange, String caller, ForeignEndpoint endpoint, ForeignEndpoint.Request request)
+      throws IOException, InterruptedException {
     var answer = new Answer(caller);
     try {
-      endpoint.handle(parameters, answer);
+      endpoint.handle(request, answer);
       if (answer.isCut) {
         throw LimitException.tooManyLargeAnswers();
       }

@@ -262,6 +262,11 @@ public final class Operations {
     foreign.put(path, endpoint);
   }
 
+  /// What the foreign endpoints can require of a caller.
+  public List<ForeignEndpoint.Permission> foreignPermissions() {
+    return foreign.values().stream().flatMap(endpoint -> endpoint.permissions().stream()).toList();
+  }
+
   /// By path.
   Map<String, ForeignEndpoint> foreign() {
     return Map.copyOf(foreign);

@@ -30,6 +30,13 @@ public interface Batch {
   /// The name of the rule.
   String measurement();
 
+  /// Whether the rule is a database that InfluxDB clients write to. Each point then has its
+  /// InfluxDB measurement in the tag `_measurement`, and the payload of each message is line
+  /// protocol.
+  default boolean isOfDatabase() {
+    return false;
+  }
+
   /// The ID of the rule's stream. A rule that is deleted and created again has another one.
   long stream();
 

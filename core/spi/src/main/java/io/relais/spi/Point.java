@@ -14,7 +14,21 @@ public record Point(long timeNanos, SortedMap<String, String> tags, List<Field> 
   ///
   /// @param text null: the value is the number
   /// @param integer the exact number, if the rule gives the field the type `integer`
-  public record Field(String name, double number, @Nullable String text, @Nullable Long integer) {
+  /// @param isBoolean whether the integer 1 or 0 was written to a database as `true` or `false`
+  public record Field(
+      String name,
+      double number,
+      @Nullable String text,
+      @Nullable Long integer,
+      boolean isBoolean) {
+    public Field(String name, double number, @Nullable String text, @Nullable Long integer) {
+      this(name, number, text, integer, false);
+    }
+
+    public static Field ofBoolean(String name, boolean value) {
+      return new Field(name, value ? 1 : 0, null, value ? 1L : 0L, true);
+    }
+
     public Field(String name, double number, @Nullable String text) {
       this(name, number, text, null);
     }

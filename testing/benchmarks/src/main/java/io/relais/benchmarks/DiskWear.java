@@ -8,8 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What the processes of a pipeline write to the disk in a day, while 40 devices send five values
-/// every 30 seconds at QoS 0. It runs in real time, and needs `strace`.
+/// What some processes write to the disk in a day. It is measured in real time, and needs `strace`.
 ///
 /// @param megabytes as `/proc/PID/io` counts them: whole pages, without the file system's journal
 record DiskWear(double megabytes, double syncs) {
@@ -20,14 +19,28 @@ record DiskWear(double megabytes, double syncs) {
   private static final Pattern SYNC =
       Pattern.compile("^\\d+ +(fsync|fdatasync|sync_file_range|msync)\\(");
 
+  interface Load {
+    void run() throws IOException, InterruptedException;
+  }
+
   interface Reader {
     void read() throws IOException, InterruptedException;
   }
 
+  /// Measures while 40 devices send five values every 30 seconds at QoS 0.
+  ///
   /// @param board is called as often as an open board refreshes
   /// @param duration should be a multiple of a minute, which is the longest interval
   static DiskWear measure(
       Pipeline pipeline, Reader board, Duration duration, Path scratch, Children children)
+      throws IOException, InterruptedException {
+    try (var sensors = new Sensors(pipeline.broker(), "sensors")) {
+      run(sensors, board, PERIOD.multipliedBy(2));
+      return during(() -> run(sensors, board, duration), pipeline.pids(), scratch, children);
+    }
+  }
+
+  static DiskWear during(Load load, List<Long> pids, Path scratch, Children children)
       throws IOException, InterruptedException {
     Path trace = Files.createDirectories(scratch).resolve("syncs");
     List<String> command =
@@ -40,23 +53,20 @@ record DiskWear(double megabytes, double syncs) {
                 trace.toString(),
                 "-e",
                 "trace=fsync,fdatasync,sync_file_range,msync"));
-    pipeline.pids().forEach(pid -> command.addAll(List.of("-p", Long.toString(pid))));
-    try (var sensors = new Sensors(pipeline.broker(), "sensors")) {
-      run(sensors, board, PERIOD.multipliedBy(2));
-      Process strace = children.start(new ProcessBuilder(command).inheritIO());
-      long before = writtenBytes(pipeline);
-      long begun = System.nanoTime();
-      run(sensors, board, duration);
-      double perDay = (double) Duration.ofDays(1).toNanos() / (System.nanoTime() - begun);
-      long bytes = writtenBytes(pipeline) - before;
-      if (!strace.isAlive()) {
-        throw new IOException("strace could not watch the processes");
-      }
-      strace.destroy();
-      strace.waitFor();
-      long syncs = Files.readAllLines(trace).stream().filter(SYNC.asPredicate()).count();
-      return new DiskWear(bytes * perDay / 1e6, syncs * perDay);
+    pids.forEach(pid -> command.addAll(List.of("-p", Long.toString(pid))));
+    Process strace = children.start(new ProcessBuilder(command).inheritIO());
+    long before = writtenBytes(pids);
+    long begun = System.nanoTime();
+    load.run();
+    double perDay = (double) Duration.ofDays(1).toNanos() / (System.nanoTime() - begun);
+    long bytes = writtenBytes(pids) - before;
+    if (!strace.isAlive()) {
+      throw new IOException("strace could not watch the processes");
     }
+    strace.destroy();
+    strace.waitFor();
+    long syncs = Files.readAllLines(trace).stream().filter(SYNC.asPredicate()).count();
+    return new DiskWear(bytes * perDay / 1e6, syncs * perDay);
   }
 
   private static void run(Sensors sensors, Reader board, Duration duration)
@@ -67,9 +77,9 @@ record DiskWear(double megabytes, double syncs) {
     }
   }
 
-  private static long writtenBytes(Pipeline pipeline) throws IOException {
+  private static long writtenBytes(List<Long> pids) throws IOException {
     long bytes = 0;
-    for (long pid : pipeline.pids()) {
+    for (long pid : pids) {
       for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/io"))) {
         bytes += line.startsWith("write_bytes:") ? Long.parseLong(line.replaceAll("\\D", "")) : 0;
       }

@@ -208,7 +208,7 @@ final class GrafanaLoad {
   }
 
   /// Waits for a period in which the servers together use less than a tenth of a processor.
-  private static void awaitIdle(Duration period, List<RunningBroker> servers)
+  static void awaitIdle(Duration period, List<RunningBroker> servers)
       throws IOException, InterruptedException {
     System.err.println("waiting until both servers are idle");
     long begun = System.nanoTime();

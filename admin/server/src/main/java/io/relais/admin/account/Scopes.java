@@ -5,6 +5,7 @@ import io.relais.broker.control.FieldCheck;
 import io.relais.rest.ApiRouter;
 import io.relais.rest.Caller;
 import io.relais.rest.Operation;
+import io.relais.rest.Operations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class Scopes {
   public static final String METRICS = "metrics:read";
 
-  private final List<Operation> operations;
+  private final Operations operations;
 
   /// @param operations all calls. They must have been added before the first request
-  public Scopes(List<Operation> operations) {
+  public Scopes(Operations operations) {
     this.operations = operations;
   }
 
@@ -28,13 +29,16 @@ public final class Scopes {
   private Map<String, Role> all() {
     var all = new TreeMap<String, Role>();
     all.put(METRICS, Role.VIEWER);
-    for (Operation one : operations) {
+    for (Operation one : operations.all()) {
       Role needed = one.role();
       String scope = one.scope();
       if (needed != null && scope != null) {
         all.merge(scope, needed, (a, b) -> a.includes(b) ? b : a);
       }
     }
+    operations
+        .foreignPermissions()
+        .forEach(permission -> all.putIfAbsent(permission.scope(), permission.role()));
     return all;
   }
 

@@ -12,8 +12,11 @@ import io.relais.telemetry.rule.PayloadTime;
 import io.relais.telemetry.rule.Points;
 import io.relais.telemetry.rule.ReadingPath;
 import io.relais.telemetry.rule.Rule;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of a data rule that say where things are in a payload.
@@ -96,6 +99,19 @@ public record LayoutConfiguration(
         timeZone,
         timeFormat,
         null);
+  }
+
+  /// For each key, whether it differs from its default.
+  Map<String, Boolean> isSetByKey() {
+    Map<String, Object> defaults = Conversion.components(DEFAULT);
+    Map<String, Boolean> isSet = new HashMap<>();
+    Conversion.components(this)
+        .forEach(
+            (name, value) ->
+                isSet.put(
+                    name.replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT),
+                    !Objects.equals(value, defaults.get(name))));
+    return isSet;
   }
 
   Layout layout() {

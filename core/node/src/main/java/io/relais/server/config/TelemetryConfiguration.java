@@ -70,6 +70,10 @@ public record TelemetryConfiguration(
     }
     rules.forEach(
         (name, rule) -> {
+          violations.require(
+              !(rule.database() && name.equalsIgnoreCase(Rule.DEFAULT_DATABASE)),
+              "rules." + name,
+              "is reserved, because InfluxDB clients see the other data rules as the database relais; choose another name");
           rule.check(
               requireNonNullElse(payloads, new NoLibraries()), "rules." + name + ".", violations);
           for (String to : rule.to()) {

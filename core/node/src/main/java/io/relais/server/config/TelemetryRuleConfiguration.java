@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.broker.released.Conversion;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 public record TelemetryRuleConfiguration(
     @Key(
             "Topic filter. Named levels become tags: `plant/{site}/{machine}`. A `{field}` level"
-                + " provides the field name. `+` and `#` add a `topic` tag.")
-        String filter,
+                + " provides the field name. `+` and `#` add a `topic` tag. Required, except in a database.")
+        @Nullable String filter,
     @Key(
             value =
                 "Destinations for the points: `history` or sink names. Use `[]` for a rule that only"
@@ -65,7 +66,13 @@ public record TelemetryRuleConfiguration(
     @Key("Fields computed from expressions. At most 20.") @NewKey(3) List<Computed> computed,
     @Key("Publishes the result as a new message. See [republishing.md](republishing.md).")
         @NewKey(3)
-        @Nullable RepublishConfiguration republish) {
+        @Nullable RepublishConfiguration republish,
+    @Key(
+            value =
+                "Whether the rule is a [database](databases.md) that InfluxDB clients write to. A database has only `to`, `retention`, `summary-retention` and `alarms`.",
+            defaultValue = "false")
+        @NewKey(6)
+        boolean database) {
   private static final int COMPUTED_MAX = 20;
 
   private static final int ALARMS_MAX = 20;
@@ -75,7 +82,31 @@ public record TelemetryRuleConfiguration(
     fields = List.copyOf(fields);
     alarms = List.copyOf(alarms);
     computed = List.copyOf(computed);
+    filter = requireNonNullElse(filter, "");
     Violations violations = new Violations();
+    if (database) {
+      violations.require(
+          to.contains(Rule.HISTORY), "to", "must include history, because the rule is a database");
+      Map<String, Boolean> isSet = new TreeMap<>(layout.isSetByKey());
+      isSet.put("filter", !filter.isEmpty());
+      isSet.put("fields", !fields.isEmpty());
+      isSet.put("other-fields", otherFields);
+      isSet.put("time-field", timeField != null);
+      isSet.put("time-unit", timeUnit != null);
+      isSet.put("schema", schema != null);
+      isSet.put("condition", condition != null);
+      isSet.put("computed", !computed.isEmpty());
+      isSet.put("republish", republish != null);
+      isSet.forEach(
+          (key, set) ->
+              violations.require(
+                  !set, key, "does not apply to a database, which reads no messages; remove it"));
+    } else {
+      violations.require(
+          !filter.isEmpty(),
+          "filter",
+          "is missing; write a topic filter like plant/{site}/{machine}");
+    }
     try {
       var unused = new NamedFilter(filter);
     } catch (IllegalArgumentException e) {
@@ -123,6 +154,40 @@ public record TelemetryRuleConfiguration(
     violations.throwIfAny();
   }
 
+  /// A rule that is not a database.
+  public TelemetryRuleConfiguration(
+      String filter,
+      List<String> to,
+      @Nullable Duration retention,
+      List<Field> fields,
+      boolean otherFields,
+      @Nullable String timeField,
+      @Nullable Unit timeUnit,
+      List<Alarm> alarms,
+      LayoutConfiguration layout,
+      @Nullable Duration summaryRetention,
+      @Nullable String schema,
+      @Nullable String condition,
+      List<Computed> computed,
+      @Nullable RepublishConfiguration republish) {
+    this(
+        filter,
+        to,
+        retention,
+        fields,
+        otherFields,
+        timeField,
+        timeUnit,
+        alarms,
+        layout,
+        summaryRetention,
+        schema,
+        condition,
+        computed,
+        republish,
+        false);
+  }
+
   /// A rule that detects the format, and has no expressions.
   public TelemetryRuleConfiguration(
       String filter,
@@ -148,6 +213,12 @@ public record TelemetryRuleConfiguration(
         null,
         List.of(),
         null);
+  }
+
+  /// Empty for a database.
+  @Override
+  public String filter() {
+    return requireNonNull(filter);
   }
 
   /// Checks the texts that only a library can read.

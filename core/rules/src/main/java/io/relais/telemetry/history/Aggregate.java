@@ -4,8 +4,8 @@ import java.util.Locale;
 
 /// A function that reduces the values of a field to one value.
 ///
-/// @param argument the percentage of [Kind#PERCENTILE], from 0 to 100, or the unit of
-///   [Kind#INTEGRAL] in nanoseconds
+/// @param argument the percentage of [Kind#PERCENTILE], from 0 to 100, the unit of [Kind#INTEGRAL]
+///   in nanoseconds, or how many points [Kind#TOP] and [Kind#BOTTOM] choose
 public record Aggregate(Kind kind, double argument) {
   public enum Kind {
     COUNT,
@@ -28,19 +28,43 @@ public record Aggregate(Kind kind, double argument) {
     MODE,
     /// The area under the lines between the points. It crosses the borders of buckets, so it is
     /// built from [Snapshot#areas].
-    INTEGRAL;
+    INTEGRAL,
+    /// The number of different values.
+    COUNT_DISTINCT,
+    /// The first point of each different value.
+    DISTINCT,
+    /// The points with the largest values. Among equal values, the earlier point wins.
+    TOP,
+    /// The points with the smallest values. Among equal values, the earlier point wins.
+    BOTTOM;
 
     public String functionName() {
-      return name().toLowerCase(Locale.ROOT);
+      return this == COUNT_DISTINCT ? "distinct" : name().toLowerCase(Locale.ROOT);
     }
 
-    /// Whether the result is the value of one particular point.
+    /// Whether the result is the value of a particular point, whose other values can be selected
+    /// too.
     public boolean isSelector() {
-      return this == MIN || this == MAX || this == FIRST || this == LAST || this == PERCENTILE;
+      return this == MIN
+          || this == MAX
+          || this == FIRST
+          || this == LAST
+          || this == PERCENTILE
+          || this == TOP
+          || this == BOTTOM;
+    }
+
+    /// Whether a bucket has several results. Only [Snapshot#select] computes these.
+    public boolean choosesSeveral() {
+      return this == DISTINCT || this == TOP || this == BOTTOM;
+    }
+
+    public boolean isCount() {
+      return this == COUNT || this == COUNT_DISTINCT;
     }
 
     public boolean acceptsStrings() {
-      return this == COUNT || this == FIRST || this == LAST || this == MODE;
+      return isCount() || this == DISTINCT || this == FIRST || this == LAST || this == MODE;
     }
   }
 }

@@ -65,6 +65,13 @@ public interface History extends Sink {
     return false;
   }
 
+  /// Begins to check points for a [database][Rule#isDatabase].
+  ///
+  /// @param allowsMixedTypes whether a field of a measurement may get both numbers and strings
+  default WriteCheck checkWrite(String database, boolean allowsMixedTypes) throws IOException {
+    throw new IOException("This history does not support databases");
+  }
+
   Queries queries();
 
   /// Runs a query on one of the query threads, with the same timeout as the other [#queries].

@@ -39,6 +39,11 @@ public interface Queries {
 
   Upload receive(InputStream file) throws IOException;
 
+  /// Like [#receive], but only the free disk space limits the size, and Parquet is not converted.
+  default Upload receiveLarge(InputStream file) throws IOException {
+    return receive(file);
+  }
+
   /// Deletes series with all their points.
   ///
   /// @return how many there were

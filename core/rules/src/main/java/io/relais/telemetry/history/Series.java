@@ -20,9 +20,25 @@ public interface Series {
 
   /// No tag contains the character 0.
   static String key(SortedMap<String, String> tags) {
+    if (tags instanceof KeyedTags keyed) {
+      return keyed.key;
+    }
     var key = new StringBuilder();
     tags.forEach((name, value) -> key.append(name).append('\0').append(value).append('\0'));
     return key.toString();
+  }
+
+  /// Reads one tag from a [#key], without creating a map.
+  static @Nullable String tag(String key, String name) {
+    for (int start = 0; start < key.length(); ) {
+      int nameEnd = key.indexOf('\0', start);
+      int valueEnd = key.indexOf('\0', nameEnd + 1);
+      if (nameEnd - start == name.length() && key.startsWith(name, start)) {
+        return key.substring(nameEnd + 1, valueEnd);
+      }
+      start = valueEnd + 1;
+    }
+    return null;
   }
 
   static SortedMap<String, String> tags(String key) {

@@ -43,9 +43,19 @@ public interface Snapshot {
     void accept(int group, Area area);
   }
 
+  /// Those of the rules that are not databases.
   List<Measurement> measurements();
 
+  /// The InfluxDB measurements of a database, each with only its own series, tags and fields. The
+  /// series still have [io.relais.telemetry.rule.Rule#MEASUREMENT_TAG], but the columns do not.
+  default List<Measurement> measurementsOf(String database) {
+    return List.of();
+  }
+
   ValueType typeOf(Measurement measurement, Column field);
+
+  /// Whether the integers 1 and 0 of a field stand for `true` and `false`.
+  boolean isBoolean(Measurement measurement, Column field);
 
   /// Reads the points that have a value in at least one of the fields.
   ///
@@ -85,7 +95,7 @@ public interface Snapshot {
   /// Reads the area of a number field for each group and time bucket that has values.
   void areas(Scan scan, long[] bucketStarts, Column field, AreaConsumer consumer);
 
-  /// Reads the point that a selector, such as the maximum, chooses in each group and time bucket.
+  /// Reads the points that a selector, such as the maximum, chooses in each group and time bucket.
   ///
   /// @param fields the selector applies to the first field
   void select(

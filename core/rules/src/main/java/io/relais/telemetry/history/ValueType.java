@@ -11,9 +11,9 @@ public enum ValueType {
   /// The type that an aggregate returns for values of this type.
   public ValueType after(Aggregate aggregate) {
     return switch (aggregate.kind()) {
-      case COUNT -> INTEGER;
+      case COUNT, COUNT_DISTINCT -> INTEGER;
       case MEAN, MEDIAN, STDDEV, INTEGRAL -> FLOAT;
-      case SUM, MIN, MAX, FIRST, LAST, SPREAD, PERCENTILE, MODE -> this;
+      case SUM, MIN, MAX, FIRST, LAST, SPREAD, PERCENTILE, MODE, DISTINCT, TOP, BOTTOM -> this;
     };
   }
 

@@ -103,16 +103,17 @@ public final class NamedFilter {
     return both.toString();
   }
 
+  /// @param filter if it is empty, as in a database, no topic matches
   /// @throws IllegalArgumentException with what is wrong
   public NamedFilter(String filter) {
     require(
-        !filter.isEmpty() && filter.length() <= LENGTH_MAX,
+        filter.length() <= LENGTH_MAX,
         "must have 1 to 1,024 characters, like plant/{site}/{machine}");
     require(filter.equals(Texts.name(filter)), "must not contain control characters");
     require(!filter.startsWith("$"), "must not start with $: rules read client topics");
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     boolean unnamed = false;
-    String[] texts = filter.split("/", -1);
+    String[] texts = filter.isEmpty() ? new String[0] : filter.split("/", -1);
     for (String text : texts) {
       if (text.equals(FIELD_LEVELS)) {
         require(
@@ -168,6 +169,9 @@ public final class NamedFilter {
 
   /// Whether a series can come from this filter, and not only from an earlier one.
   public boolean fits(Map<String, String> tags) {
+    if (levels.isEmpty()) {
+      return tags.containsKey(Rule.MEASUREMENT_TAG);
+    }
     String topic = tags.get(TOPIC);
     boolean topicFits =
         tagsTopic ? topic != null && matches(topic) : topic == null || givesTag(TOPIC);

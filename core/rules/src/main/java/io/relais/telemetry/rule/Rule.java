@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Says which messages become points, and where these go.
 ///
 /// @param name also the name of the measurement
-/// @param filter with named levels, like `plant/{site}/{machine}`
+/// @param filter with named levels, like `plant/{site}/{machine}`. Empty for a
+///   [database][#isDatabase]
 /// @param to names of sinks, or [#HISTORY]
 /// @param retention how long the history keeps the points; null: its default
 /// @param fields empty: all fields are kept as they are
@@ -36,6 +37,12 @@ public record Rule(
     List<Computed> computed,
     @Nullable Republish republish) {
   public static final String HISTORY = "history";
+
+  /// In a [database][#isDatabase], the tag that holds the InfluxDB measurement of a point.
+  public static final String MEASUREMENT_TAG = "_measurement";
+
+  /// The name under which InfluxDB clients see the rules that are not databases.
+  public static final String DEFAULT_DATABASE = "relais";
 
   /// Fields in a point.
   public static final int FIELDS_MAX = 200;
@@ -177,6 +184,12 @@ public record Rule(
   /// A rule that keeps all fields.
   public static Rule of(String name, String filter, String... to) {
     return new Rule(name, filter, List.of(to), null, List.of(), false, null, null, List.of());
+  }
+
+  /// Whether the rule gets its points from InfluxDB clients instead of from messages. In a
+  /// database, a point is identified by its series and time.
+  public boolean isDatabase() {
+    return filter.isEmpty();
   }
 
   /// The MQTT filter, with `+` for each named level.

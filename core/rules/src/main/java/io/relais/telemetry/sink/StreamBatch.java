@@ -18,8 +18,32 @@ public record StreamBatch(
     long firstMillis,
     long lastMillis,
     List<Point> points,
-    List<Batch.Entry> entries)
+    List<Batch.Entry> entries,
+    boolean isOfDatabase)
     implements Batch {
+
+  /// A batch of a rule that is not a database.
+  public StreamBatch(
+      String measurement,
+      long stream,
+      long firstOffset,
+      long nextOffset,
+      long firstMillis,
+      long lastMillis,
+      List<Point> points,
+      List<Batch.Entry> entries) {
+    this(
+        measurement,
+        stream,
+        firstOffset,
+        nextOffset,
+        firstMillis,
+        lastMillis,
+        points,
+        entries,
+        false);
+  }
+
   /// @param filter that of the rule
   public record Recorded(StreamBlock.Entry stored, NamedFilter filter, List<Point> points)
       implements Batch.Entry {

@@ -152,8 +152,10 @@ final class ExpressionParser {
       return new Literal(1L);
     } else if (lexer.accept("false")) {
       return new Literal(0L);
-    } else if (lexer.peekWord().equalsIgnoreCase("distinct")) {
-      throw lexer.unsupported("distinct()");
+    } else if (lexer.accept("distinct")) {
+      return lexer.accept("(")
+          ? call("distinct", lexer.position())
+          : new Call("distinct", List.of(reference()));
     } else if (lexer.peekWord().equalsIgnoreCase("select")) {
       throw lexer.unsupported("a subquery outside FROM");
     } else if (!lexer.isAtIdentifier()) {

@@ -8,6 +8,7 @@ import io.relais.features.influxql.Expression.Reference;
 import io.relais.telemetry.history.Aggregate;
 import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.ValueType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -17,8 +18,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param aggregate null: the transformations apply to the raw values
 /// @param transformations from the innermost to the outermost
+/// @param tags of `top()` and `bottom()`, which choose at most one point for each combination of
+///   their values
 record FieldFunction(
-    Reference field, @Nullable Aggregate aggregate, List<Transformation> transformations) {
+    Reference field,
+    @Nullable Aggregate aggregate,
+    List<Transformation> transformations,
+    List<Reference> tags) {
 
   static final List<String> NAMES =
       Stream.of(
@@ -26,35 +32,76 @@ record FieldFunction(
               Stream.of(Transformation.Kind.values()).map(Transformation.Kind::functionName),
               Stream.of(MathFunction.values()).map(MathFunction::functionName))
           .flatMap(names -> names)
+          .distinct()
           .toList();
 
   /// @param intervalNanos of `GROUP BY time()`, or 0
   static FieldFunction of(Call call, long intervalNanos) {
     Aggregate.Kind aggregate = aggregateNamed(call.name());
+    if (aggregate == Aggregate.Kind.TOP || aggregate == Aggregate.Kind.BOTTOM) {
+      return extremes(call, aggregate);
+    }
+    if (aggregate == Aggregate.Kind.COUNT
+        && call.arguments().size() == 1
+        && call.arguments().getFirst() instanceof Call inner
+        && inner.name().equals("distinct")) {
+      return new FieldFunction(
+          of(inner, intervalNanos).field,
+          new Aggregate(Aggregate.Kind.COUNT_DISTINCT, 0),
+          List.of(),
+          List.of());
+    }
     if (aggregate != null) {
       return new FieldFunction(
-          field(call), new Aggregate(aggregate, argument(call, aggregate)), List.of());
+          field(call), new Aggregate(aggregate, argument(call, aggregate)), List.of(), List.of());
     }
     Transformation transformation = transformation(call, intervalNanos);
     if (!call.arguments().isEmpty() && call.arguments().getFirst() instanceof Call inner) {
       FieldFunction input = of(inner, intervalNanos);
+      if (input.returnsSeveralRows()) {
+        throw new QueryFailure(
+            inner.name() + "() cannot be inside a transformation; use a subquery");
+      }
       if (intervalNanos == 0) {
         throw new QueryFailure(call.name() + " aggregate requires a GROUP BY interval");
       }
       return new FieldFunction(
           input.field,
           input.aggregate,
-          Stream.concat(input.transformations.stream(), Stream.of(transformation)).toList());
+          Stream.concat(input.transformations.stream(), Stream.of(transformation)).toList(),
+          List.of());
     }
     if (intervalNanos > 0) {
       throw new QueryFailure("aggregate function required inside the call to " + call.name());
     }
-    return new FieldFunction(field(call), null, List.of(transformation));
+    return new FieldFunction(field(call), null, List.of(transformation), List.of());
+  }
+
+  /// `top(field, tag..., count)` or `bottom()`.
+  private static FieldFunction extremes(Call call, Aggregate.Kind kind) {
+    List<Expression> arguments = call.arguments();
+    if (arguments.size() < 2
+        || !(arguments.getLast() instanceof Literal(Long count))
+        || count < 1
+        || count > Integer.MAX_VALUE) {
+      throw new QueryFailure(
+          "the last argument of %1$s() must be a positive integer, as in %1$s(power, 3)"
+              .formatted(call.name()));
+    }
+    List<Reference> tags = new ArrayList<>();
+    for (Expression argument : arguments.subList(1, arguments.size() - 1)) {
+      if (!(argument instanceof Reference tag)) {
+        throw new QueryFailure(
+            "only tags can stand between the field and the number in " + call.name() + "()");
+      }
+      tags.add(tag);
+    }
+    return new FieldFunction(field(call), new Aggregate(kind, count), List.of(), tags);
   }
 
   static Aggregate.@Nullable Kind aggregateNamed(String name) {
     return Stream.of(Aggregate.Kind.values())
-        .filter(kind -> kind.functionName().equals(name))
+        .filter(kind -> kind != Aggregate.Kind.COUNT_DISTINCT && kind.functionName().equals(name))
         .findFirst()
         .orElse(null);
   }
@@ -137,10 +184,23 @@ record FieldFunction(
     return aggregate != null && aggregate.kind().isSelector() && transformations.isEmpty();
   }
 
+  boolean returnsSeveralRows() {
+    return aggregate != null && aggregate.kind().choosesSeveral();
+  }
+
+  /// Whether each result is the value of some point.
+  boolean returnsStoredValues() {
+    return isSelector()
+        || returnsSeveralRows()
+        || (aggregate != null
+            && aggregate.kind() == Aggregate.Kind.MODE
+            && transformations.isEmpty());
+  }
+
   boolean acceptsStrings() {
     return aggregate != null
         && aggregate.kind().acceptsStrings()
-        && (transformations.isEmpty() || aggregate.kind() == Aggregate.Kind.COUNT);
+        && (transformations.isEmpty() || aggregate.kind().isCount());
   }
 
   /// Whether the result is wrong if a value counts in a neighboring bucket. A mean or an extreme

@@ -20,9 +20,7 @@ record Fill(Mode mode, @Nullable Number number) {
 
   /// An empty bucket has the count 0 unless the statement asks for something else.
   Fill forAggregate(Aggregate aggregate) {
-    return mode == Mode.NULL && aggregate.kind() == Aggregate.Kind.COUNT
-        ? new Fill(Mode.NUMBER, 0L)
-        : this;
+    return mode == Mode.NULL && aggregate.kind().isCount() ? new Fill(Mode.NUMBER, 0L) : this;
   }
 
   /// Returns a row for every bucket.

@@ -1,10 +1,14 @@
 package io.relais.features.influxql;
 
+import io.relais.api.Role;
 import io.relais.rest.ForeignEndpoint;
 import java.util.Map;
 
 /// An endpoint with the headers and the error format of InfluxDB 1.
 interface InfluxEndpoint extends ForeignEndpoint {
+  Permission READ = new Permission(Role.VIEWER, "history:read");
+  Permission WRITE = new Permission(Role.OPERATOR, "points:write");
+
   /// Clients refuse a server without a version. This is the version that the tests compare with.
   @Override
   default Map<String, String> headers() {

@@ -7,7 +7,7 @@ import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Adds the endpoints of InfluxDB 1 to the admin port.
@@ -21,10 +21,13 @@ public final class InfluxQlFeature implements Feature {
             operations.addForeign(
                 "/query",
                 new QueryEndpoint(
-                    telemetry::flushedHistory, context.clock()::instant, context.memoryBytes()));
+                    telemetry::flushedHistory,
+                    telemetry.databases(),
+                    context.clock()::instant,
+                    context.memoryBytes()));
             operations.addForeign("/ping", new FixedEndpoint(null));
-            operations.addForeign("/write", new FixedEndpoint(READ_ONLY));
-            operations.addForeign("/api/v2/write", new FixedEndpoint(READ_ONLY));
+            operations.addForeign("/write", new WriteEndpoint(telemetry.databases(), false));
+            operations.addForeign("/api/v2/write", new WriteEndpoint(telemetry.databases(), true));
             operations.addForeign(
                 "/api/v2/query",
                 new FixedEndpoint("Flux is not supported; choose the query language InfluxQL"));
@@ -33,18 +36,15 @@ public final class InfluxQlFeature implements Feature {
     }
   }
 
-  private static final String READ_ONLY =
-      "the InfluxDB API of Relais is read-only; publish the points with MQTT, or use 'relais ctl history import'";
-
   /// @param refusal null: every request succeeds with an empty response
   private record FixedEndpoint(@Nullable String refusal) implements InfluxEndpoint {
     @Override
-    public @Nullable String scope() {
-      return null;
+    public List<Permission> permissions() {
+      return List.of();
     }
 
     @Override
-    public void handle(Map<String, String> parameters, OutputStream response) {
+    public void handle(Request request, OutputStream response) {
       if (refusal != null) {
         throw ApiException.forbidden(refusal);
       }

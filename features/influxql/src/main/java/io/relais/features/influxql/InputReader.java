@@ -12,6 +12,7 @@ import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.history.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,6 +60,9 @@ final class InputReader {
   List<GroupedRows> read(Projection projection) {
     if (projection.functions.isEmpty()) {
       return List.of(rawRows(projection.references, statement.rows()));
+    }
+    if (projection.functions.getFirst().returnsSeveralRows()) {
+      return List.of(severalRows(projection.functions.getFirst(), projection.references));
     }
     if (projection.hasSingleSelector() && (buckets == null || !projection.references.isEmpty())) {
       return List.of(selectedRows(projection.functions.getFirst(), projection.references));
@@ -167,6 +171,61 @@ final class InputReader {
     sortAndFill(rows, starts, field, selector);
     rows.replace(statement.rows()::of);
     return rows;
+  }
+
+  /// The rows of `distinct()`, `top()` or `bottom()`. They are never filled.
+  private GroupedRows severalRows(FieldFunction function, List<Reference> others) {
+    var rows = new GroupedRows();
+    Column field = columnOf(function);
+    if (field == null) {
+      return rows;
+    }
+    Aggregate selector = requireNonNull(function.aggregate());
+    List<Reference> references =
+        Stream.concat(Stream.of(function.field()), others.stream()).toList();
+    long[] starts = bucketStarts(scan, field);
+    Snapshot.PointConsumer collector = collector(references, rows, time -> time);
+    if (function.tags().isEmpty()) {
+      snapshot.select(scan, starts, selector, fieldsOf(references), collector);
+    } else {
+      selectForEachTagValue(function, starts, fieldsOf(references), collector);
+    }
+    rows.replace(
+        chosen ->
+            statement
+                .rows()
+                .of(SeveralRows.arrange(chosen, selector, starts, statement.isDescending())));
+    return rows;
+  }
+
+  /// Reads the largest or smallest point for each combination of the function's tag values.
+  private void selectForEachTagValue(
+      FieldFunction function, long[] starts, List<Column> fields, Snapshot.PointConsumer consumer) {
+    if (function.tags().stream().anyMatch(schema::isField)) {
+      throw new QueryFailure(
+          "only tags can stand between the field and the number in top() and bottom()");
+    }
+    List<List<Series>> parts = new ArrayList<>();
+    List<Integer> groupOfPart = new ArrayList<>();
+    for (int group = 0; group < scan.groups().size(); group++) {
+      Map<List<Object>, List<Series>> byValues = new LinkedHashMap<>();
+      for (Series series : scan.groups().get(group)) {
+        byValues
+            .computeIfAbsent(
+                Arrays.asList(tagsOf(series, function.tags()).values), unused -> new ArrayList<>())
+            .add(series);
+      }
+      parts.addAll(byValues.values());
+      groupOfPart.addAll(Collections.nCopies(byValues.size(), group));
+    }
+    var best = new Aggregate(requireNonNull(function.aggregate()).kind(), 1);
+    snapshot.select(
+        scan.withGroups(parts),
+        starts,
+        best,
+        fields,
+        (part, series, time, values) ->
+            consumer.accept(groupOfPart.get(part), series, time, values));
   }
 
   static int bucketOf(long timeNanos, long[] starts) {

@@ -1,20 +1,39 @@
 package io.relais.features.influxql;
 
+import static java.util.stream.Collectors.joining;
+
 import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.rule.Rule;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// The database and the retention policy that a request names. An empty name means the default.
 record Namespace(String database, String retentionPolicy) {
-  static final String DATABASE = "relais";
   static final String RETENTION_POLICY = "autogen";
 
   Namespace withDatabase(String name) {
     return new Namespace(name, retentionPolicy);
   }
 
-  void requireExists() {
-    if (!database.isEmpty() && !database.equals(DATABASE)) {
-      throw new QueryFailure("database not found: " + database + "; use " + DATABASE);
+  /// False for the default database, which shows the data rules that read messages.
+  boolean isDatabase() {
+    return !database.isEmpty() && !database.equals(Rule.DEFAULT_DATABASE);
+  }
+
+  /// @param databases the names of all but the default database
+  void requireExists(List<String> databases) {
+    if (isDatabase() && !databases.contains(database)) {
+      throw new QueryFailure(
+          "database not found: "
+              + database
+              + "; use "
+              + Stream.concat(Stream.of(Rule.DEFAULT_DATABASE), databases.stream())
+                  .collect(joining(" or ")));
     }
+    requireRetentionPolicy();
+  }
+
+  void requireRetentionPolicy() {
     if (!retentionPolicy.isEmpty() && !retentionPolicy.equals(RETENTION_POLICY)) {
       throw new QueryFailure(
           "retention policy not found: " + retentionPolicy + "; use " + RETENTION_POLICY);

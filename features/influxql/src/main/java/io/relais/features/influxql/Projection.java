@@ -31,7 +31,7 @@ final class Projection {
   Projection(Statement.Select statement, SelectList list, Schema schema) {
     this.statement = statement;
     this.schema = schema;
-    list.columns.forEach(column -> formulas.add(compile(column.expression(), false)));
+    list.columns.forEach(column -> formulas.add(compileColumn(column.expression())));
     if (formulas.isEmpty()) {
       return;
     }
@@ -42,6 +42,10 @@ final class Projection {
     if (functions.isEmpty() && statement.groupBy().hasInterval()) {
       throw new QueryFailure("GROUP BY requires at least one aggregate function");
     }
+    if (functions.size() > 1 && functions.stream().anyMatch(FieldFunction::returnsSeveralRows)) {
+      throw new QueryFailure(
+          "distinct(), top() and bottom() cannot be combined with other functions");
+    }
     if (!functions.isEmpty() && !references.isEmpty() && !hasSingleSelector()) {
       throw new QueryFailure("mixing aggregate and non-aggregate queries is not supported");
     }
@@ -50,6 +54,25 @@ final class Projection {
   /// Such a statement returns particular points, with their times and their other values.
   boolean hasSingleSelector() {
     return functions.size() == 1 && functions.getFirst().isSelector();
+  }
+
+  private Formula compileColumn(Expression expression) {
+    Formula formula = compile(expression, false);
+    return isBoolean(expression)
+        ? inputs ->
+            formula.evaluate(inputs) instanceof Number number
+                ? (Object) (number.doubleValue() != 0)
+                : null
+        : formula;
+  }
+
+  /// Whether an expression returns values of a boolean field as they are.
+  private boolean isBoolean(Expression expression) {
+    if (expression instanceof Call call && MathFunction.named(call.name()) == null) {
+      FieldFunction function = FieldFunction.of(call, statement.groupBy().intervalNanos());
+      return function.returnsStoredValues() && schema.isBoolean(function.field());
+    }
+    return expression instanceof Reference reference && schema.isBoolean(reference);
   }
 
   private Formula compile(Expression expression, boolean needsNumber) {

@@ -2,6 +2,9 @@ package io.relais.features.influxql;
 
 import io.relais.api.Json;
 import io.relais.broker.control.ApiException;
+import io.relais.features.telemetry.Databases;
+import io.relais.rest.Caller;
+import io.relais.spi.Units;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Snapshot;
@@ -26,28 +29,78 @@ final class QueryEndpoint implements InfluxEndpoint {
   private static final int HEAP_BYTES_PER_VALUE = 512;
   private static final int VALUES_MAX = 4_000_000;
 
+  /// Runs `CREATE DATABASE` for the caller.
+  interface Creation {
+    void run(Statement.CreateDatabase statement) throws InterruptedException;
+  }
+
   private final Function<Predicate<String>, History> flushedHistory;
+  private final Databases databases;
   private final Supplier<Instant> clock;
   private final long valuesMax;
 
   /// @param flushedHistory returns the history once the chosen measurements are up to date
   QueryEndpoint(
       Function<Predicate<String>, History> flushedHistory,
+      Databases databases,
       Supplier<Instant> clock,
       long heapBytes) {
     this.flushedHistory = flushedHistory;
+    this.databases = databases;
     this.clock = clock;
     this.valuesMax = Math.min(VALUES_MAX, heapBytes / HEAP_BYTES_PER_VALUE);
   }
 
   @Override
-  public String scope() {
-    return "history:read";
+  public List<Permission> permissions() {
+    return List.of(READ, WRITE);
   }
 
   @Override
-  public void handle(Map<String, String> parameters, OutputStream response) {
-    List<Statement> statements = parse(parameters);
+  public void handle(Request request, OutputStream response) throws InterruptedException {
+    Caller caller = request.call().caller();
+    List<Statement> statements = parse(request.parameters());
+    for (Statement statement : statements) {
+      switch (statement) {
+        case Statement.Select unused -> READ.require(caller);
+        case Statement.ShowSchema unused -> READ.require(caller);
+        case Statement.CreateDatabase create -> authorize(create, request);
+        // Writers check with these whether their database exists.
+        case Statement.ShowDatabases unused -> {}
+        case Statement.ShowRetentionPolicies unused -> {}
+      }
+    }
+    respond(statements, request.parameters(), create -> create(create, request), response);
+  }
+
+  private void authorize(Statement.CreateDatabase create, Request request) {
+    Caller caller = request.call().caller();
+    if (databases.exists(create.name())) {
+      WRITE.require(caller);
+    } else if (!caller.isUnbounded()) {
+      throw ApiException.forbidden(
+          "the database \"%s\" does not exist, and only an administrator's API key without scopes may create it"
+              .formatted(create.name()));
+    } else if (!request.isPost()) {
+      throw ApiException.methodNotAllowed("POST");
+    }
+  }
+
+  private void create(Statement.CreateDatabase create, Request request)
+      throws InterruptedException {
+    if (!databases.exists(create.name())) {
+      authorize(create, request); // the database may have been deleted meanwhile
+      databases.create(request.call(), create.name(), create.retention());
+    }
+  }
+
+  /// Runs statements that the caller may run.
+  void respond(
+      List<Statement> statements,
+      Map<String, String> parameters,
+      Creation creation,
+      OutputStream response)
+      throws InterruptedException {
     long nowNanos = TimeLiterals.nanos(clock.get());
     var writer =
         new ResponseWriter(
@@ -62,7 +115,7 @@ final class QueryEndpoint implements InfluxEndpoint {
       }
       try {
         writer.writeResult(
-            run(statement, nowNanos),
+            run(statement, nowNanos, creation),
             statement instanceof Statement.Select select ? select.zone() : ZoneOffset.UTC);
       } catch (QueryFailure e) {
         writer.writeError(String.valueOf(e.getMessage()));
@@ -74,7 +127,7 @@ final class QueryEndpoint implements InfluxEndpoint {
     writer.finish();
   }
 
-  private static List<Statement> parse(Map<String, String> parameters) {
+  static List<Statement> parse(Map<String, String> parameters) {
     String query = parameters.getOrDefault("q", "");
     if (query.isBlank()) {
       throw ApiException.badRequest("missing required parameter \"q\"");
@@ -91,11 +144,20 @@ final class QueryEndpoint implements InfluxEndpoint {
     }
   }
 
-  private List<ResultSeries> run(Statement statement, long nowNanos) throws IOException {
+  private List<ResultSeries> run(Statement statement, long nowNanos, Creation creation)
+      throws IOException, InterruptedException {
     return switch (statement) {
-      case Statement.ShowDatabases() -> ShowQuery.databases();
-      case Statement.ShowRetentionPolicies(Namespace namespace) ->
-          ShowQuery.retentionPolicies(namespace);
+      case Statement.CreateDatabase create -> {
+        creation.run(create);
+        yield List.of();
+      }
+      case Statement.ShowDatabases() -> ShowQuery.databases(databases.names());
+      case Statement.ShowRetentionPolicies(Namespace namespace) -> {
+        namespace.requireExists(databases.names());
+        // In the default database, each data rule has its own retention.
+        yield ShowQuery.retentionPolicies(
+            namespace.isDatabase() ? databases.retention(namespace.database()) : Units.NEVER);
+      }
       case Statement.ShowSchema show ->
           read(
               show.sources(), snapshot -> new ShowQuery(show, snapshot, nowNanos, valuesMax).run());
@@ -115,11 +177,22 @@ final class QueryEndpoint implements InfluxEndpoint {
 
   private List<ResultSeries> read(
       List<Statement.Source> sources, Function<Snapshot, List<ResultSeries>> query)
-      throws IOException {
-    sources.forEach(source -> source.namespace().requireExists());
+      throws IOException, InterruptedException {
+    for (Statement.Source source : sources) {
+      source.namespace().requireExists(databases.names());
+      if (source.namespace().isDatabase()) {
+        databases.catchUp(source.namespace().database());
+      }
+    }
     // Regular expressions run only on a query thread, where the timeout applies.
     return flushedHistory
-        .apply(name -> sources.stream().anyMatch(source -> source.measurements().mayMatch(name)))
+        .apply(
+            name ->
+                sources.stream()
+                    .anyMatch(
+                        source ->
+                            !source.namespace().isDatabase()
+                                && source.measurements().mayMatch(name)))
         .read(query)
         .orElse(List.of());
   }

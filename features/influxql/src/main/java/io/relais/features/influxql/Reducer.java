@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the [Aggregate]s for the rows of subqueries. The points are in the order of their
@@ -23,6 +24,7 @@ final class Reducer {
     List<Object> values = points.stream().map(point -> valueOf(point, field)).toList();
     return switch (aggregate.kind()) {
       case COUNT -> (long) values.size();
+      case COUNT_DISTINCT -> values.stream().distinct().count();
       case SUM -> sum(values);
       case MEAN -> mean(values);
       case MEDIAN -> {
@@ -40,12 +42,32 @@ final class Reducer {
         Point selected = select(aggregate, points, field);
         yield selected == null ? null : selected.value(field);
       }
-      case INTEGRAL -> throw new IllegalStateException("An integral is built from areas");
+      case INTEGRAL, DISTINCT, TOP, BOTTOM ->
+          throw new IllegalStateException(aggregate + " does not reduce a bucket to one value");
+    };
+  }
+
+  /// The points that any selector chooses.
+  static List<Point> selectAll(Aggregate selector, List<Point> points, Column field) {
+    Comparator<Point> byValue =
+        Comparator.comparing(point -> valueOf(point, field), Reducer::compare);
+    return switch (selector.kind()) {
+      case DISTINCT -> {
+        Map<Object, Point> first = new LinkedHashMap<>();
+        points.forEach(point -> first.putIfAbsent(valueOf(point, field), point));
+        yield List.copyOf(first.values());
+      }
+      case TOP, BOTTOM ->
+          points.stream()
+              .sorted(selector.kind() == Aggregate.Kind.TOP ? byValue.reversed() : byValue)
+              .limit((long) selector.argument())
+              .toList();
+      default -> Stream.ofNullable(select(selector, points, field)).toList();
     };
   }
 
   /// @return null for a percentile of too few values
-  static @Nullable Point select(Aggregate selector, List<Point> points, Column field) {
+  private static @Nullable Point select(Aggregate selector, List<Point> points, Column field) {
     Comparator<Point> byValue =
         Comparator.comparing(point -> valueOf(point, field), Reducer::compare);
     Comparator<Point> byTime = Comparator.comparingLong(Point::timeNanos);

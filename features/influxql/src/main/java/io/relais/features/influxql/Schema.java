@@ -8,7 +8,9 @@ import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.history.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,16 +35,30 @@ final class Schema {
   /// If measurements disagree about a field, float wins over integer, and integer over string.
   final SortedMap<String, ValueType> fieldTypes = new TreeMap<>(ORDER);
 
+  private final Map<String, Boolean> hasOnlyBooleans = new HashMap<>(); // by field
   private final Snapshot snapshot;
 
   Schema(Snapshot snapshot, List<Statement.Source> sources) {
     this.snapshot = snapshot;
-    for (Measurement measurement : snapshot.measurements()) {
-      if (sources.stream().anyMatch(source -> matches(source.measurements(), measurement.name()))
-          && !measurement.series().isEmpty()) {
-        add(measurement);
-      }
+    Map<String, List<Statement.Source>> byDatabase = new TreeMap<>();
+    for (Statement.Source source : sources) {
+      Namespace namespace = source.namespace();
+      byDatabase
+          .computeIfAbsent(
+              namespace.isDatabase() ? namespace.database() : "", unused -> new ArrayList<>())
+          .add(source);
     }
+    byDatabase.forEach(
+        (database, inDatabase) -> {
+          for (Measurement measurement :
+              database.isEmpty() ? snapshot.measurements() : snapshot.measurementsOf(database)) {
+            if (inDatabase.stream()
+                    .anyMatch(source -> matches(source.measurements(), measurement.name()))
+                && !measurement.series().isEmpty()) {
+              add(measurement);
+            }
+          }
+        });
     tables.sort(Comparator.comparing(table -> table.measurement.name(), ORDER));
   }
 
@@ -63,6 +79,10 @@ final class Schema {
         name += "_text";
       }
     }
+    fields.forEach(
+        (name, column) ->
+            hasOnlyBooleans.merge(
+                name, snapshot.isBoolean(measurement, column), Boolean::logicalAnd));
     tables.add(new Table(measurement, fields));
     measurement.columns(Column.Kind.TAG).forEach(column -> tagKeys.add(column.name()));
     fields.forEach(
@@ -84,6 +104,11 @@ final class Schema {
   boolean isField(Reference reference) {
     return reference.cast() == Cast.FIELD
         || (reference.cast() == Cast.NONE && fieldTypes.containsKey(reference.name()));
+  }
+
+  /// Booleans are integers until they appear in a result.
+  boolean isBoolean(Reference reference) {
+    return isField(reference) && hasOnlyBooleans.getOrDefault(reference.name(), false);
   }
 
   /// @return null if no measurement has this field or tag

@@ -65,6 +65,11 @@ final class SelectList {
       timeName = Objects.requireNonNullElse(field.alias(), timeName);
     } else if (!(innermost instanceof Wildcard || innermost instanceof Regex)) {
       columns.add(field);
+      if (expression instanceof Call call && Set.of("top", "bottom").contains(call.name())) {
+        FieldFunction.of(call, groupBy.intervalNanos())
+            .tags()
+            .forEach(tag -> columns.add(new Field(tag, null)));
+      }
     } else if (expression instanceof Call call) {
       boolean acceptsStrings =
           MathFunction.named(call.name()) == null

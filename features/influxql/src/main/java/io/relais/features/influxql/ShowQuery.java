@@ -3,15 +3,20 @@ package io.relais.features.influxql;
 import io.relais.features.influxql.Expression.Binary;
 import io.relais.features.influxql.Expression.Junction;
 import io.relais.features.influxql.Expression.Reference;
+import io.relais.spi.Units;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.PointFilter.Operator;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.history.ValueBudget;
+import io.relais.telemetry.rule.Rule;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,20 +40,29 @@ final class ShowQuery {
     budget = new ValueBudget(valuesMax);
   }
 
-  static List<ResultSeries> databases() {
+  /// @param names all but the default database
+  static List<ResultSeries> databases(List<String> names) {
     return List.of(
         ResultSeries.untimed(
-            "databases", List.of("name"), List.of(Row.untimed(Namespace.DATABASE))));
+            "databases",
+            List.of("name"),
+            Stream.concat(Stream.of(Rule.DEFAULT_DATABASE), names.stream())
+                .map(Row::untimed)
+                .toList()));
   }
 
-  /// Each data rule has its own retention, so the policy shows the defaults of InfluxDB.
-  static List<ResultSeries> retentionPolicies(Namespace namespace) {
-    namespace.requireExists();
+  static List<ResultSeries> retentionPolicies(Duration retention) {
+    String duration =
+        retention.equals(Units.NEVER)
+            ? "0s"
+            : "%dh%dm%ds"
+                .formatted(
+                    retention.toHours(), retention.toMinutesPart(), retention.toSecondsPart());
     return List.of(
         ResultSeries.untimed(
             "",
             List.of("name", "duration", "shardGroupDuration", "replicaN", "default"),
-            List.of(Row.untimed(Namespace.RETENTION_POLICY, "0s", "168h0m0s", 1L, true))));
+            List.of(Row.untimed(Namespace.RETENTION_POLICY, duration, "168h0m0s", 1L, true))));
   }
 
   List<ResultSeries> run() {
@@ -95,17 +109,22 @@ final class ShowQuery {
   /// In line protocol, like `climate,room=living\ room`.
   private Stream<Row> seriesKeys(Schema.Table table) {
     return series(table, condition).stream()
-        .map(series -> seriesKey(table.measurement().name(), series))
+        .map(series -> seriesKey(table.measurement().name(), tagsOf(series)))
         .sorted(Schema.ORDER)
         .map(Row::untimed);
   }
 
-  private static String seriesKey(String measurement, Series series) {
+  /// Without the tag that holds the measurement in a database.
+  private Map<String, String> tagsOf(Series series) {
+    Map<String, String> tags = new TreeMap<>(series.tags());
+    tags.keySet().retainAll(schema.tagKeys);
+    return tags;
+  }
+
+  private static String seriesKey(String measurement, Map<String, String> tags) {
     var key = new StringBuilder(measurement.replaceAll("[, ]", "\\\\$0"));
-    series
-        .tags()
-        .forEach(
-            (tag, value) -> key.append(',').append(escape(tag)).append('=').append(escape(value)));
+    tags.forEach(
+        (tag, value) -> key.append(',').append(escape(tag)).append('=').append(escape(value)));
     return key.toString();
   }
 
@@ -115,7 +134,7 @@ final class ShowQuery {
 
   private Stream<Row> tagKeys(Schema.Table table) {
     return series(table, condition).stream()
-        .flatMap(series -> series.tags().keySet().stream())
+        .flatMap(series -> tagsOf(series).keySet().stream())
         .distinct()
         .sorted(Schema.ORDER)
         .map(Row::untimed);
@@ -142,10 +161,12 @@ final class ShowQuery {
             field ->
                 Row.untimed(
                     field.getKey(),
-                    snapshot
-                        .typeOf(table.measurement(), field.getValue())
-                        .name()
-                        .toLowerCase(Locale.ROOT)));
+                    snapshot.isBoolean(table.measurement(), field.getValue())
+                        ? "boolean"
+                        : snapshot
+                            .typeOf(table.measurement(), field.getValue())
+                            .name()
+                            .toLowerCase(Locale.ROOT)));
   }
 
   /// Grafana's builder sends its conditions on fields here too. They do not restrict the series.

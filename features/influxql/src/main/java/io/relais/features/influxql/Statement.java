@@ -1,6 +1,7 @@
 package io.relais.features.influxql;
 
 import io.relais.telemetry.history.Snapshot;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A parsed statement.
 sealed interface Statement {
+  record CreateDatabase(String name, Duration retention) implements Statement {}
+
   record ShowDatabases() implements Statement {}
 
   record ShowRetentionPolicies(Namespace namespace) implements Statement {}

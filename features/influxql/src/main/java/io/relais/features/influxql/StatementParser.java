@@ -7,14 +7,18 @@ import io.relais.features.influxql.Statement.GroupBy;
 import io.relais.features.influxql.Statement.Page;
 import io.relais.features.influxql.Statement.Source;
 import io.relais.features.influxql.Statement.Subject;
+import io.relais.spi.Units;
 import io.relais.telemetry.history.QueryFailure;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -27,7 +31,7 @@ final class StatementParser {
   private static final int STATEMENTS_MAX = 100;
   private static final int NESTING_MAX = 8;
   private static final Set<String> WRITING =
-      Set.of("ALTER", "CREATE", "DELETE", "DROP", "GRANT", "INSERT", "KILL", "REVOKE", "SET");
+      Set.of("ALTER", "DELETE", "DROP", "GRANT", "INSERT", "KILL", "REVOKE", "SET");
 
   private final Lexer lexer;
   private final ExpressionParser expressions;
@@ -72,13 +76,18 @@ final class StatementParser {
       return select(0);
     } else if (lexer.accept("SHOW")) {
       return show();
+    } else if (lexer.accept("CREATE")) {
+      return createDatabase();
     } else if (WRITING.contains(nextKeyword())) {
-      throw lexer.unsupported("this API is read-only, so " + nextKeyword());
+      throw lexer.error(
+          nextKeyword()
+              + " is not supported; change data rules and delete points with the dashboard or relais ctl",
+          lexer.position());
     } else if (lexer.isAt("from(")) {
       throw lexer.unsupported("Flux");
     }
     refuse("EXPLAIN");
-    throw lexer.unexpected("SELECT, SHOW");
+    throw lexer.unexpected("SELECT, SHOW, CREATE");
   }
 
   private String nextKeyword() {
@@ -89,6 +98,54 @@ final class StatementParser {
     if (nextKeyword().equals(keyword)) {
       throw lexer.unsupported(keyword);
     }
+  }
+
+  // ---- CREATE
+
+  private Statement createDatabase() {
+    if (!lexer.accept("DATABASE")) {
+      throw switch (nextKeyword()) {
+        case "CONTINUOUS" -> lexer.unsupported("a continuous query");
+        case "RETENTION" ->
+            lexer.unsupported("a retention policy other than " + Namespace.RETENTION_POLICY);
+        default -> lexer.unsupported("CREATE " + nextKeyword());
+      };
+    }
+    String name = lexer.identifier();
+    Duration retention = Units.NEVER;
+    if (lexer.accept("WITH")) {
+      if (lexer.accept("DURATION")) {
+        retention = retention();
+      }
+      // Relais has no shards, and every node has all points.
+      var unusedReplication = count("REPLICATION");
+      if (lexer.accept("SHARD")) {
+        lexer.expect("DURATION");
+        var unusedShardDuration = retention();
+      }
+      int start = lexer.position();
+      if (lexer.accept("NAME") && !lexer.identifier().equals(Namespace.RETENTION_POLICY)) {
+        throw lexer.error(
+            "a retention policy other than " + Namespace.RETENTION_POLICY + " is not supported",
+            start);
+      }
+    }
+    return new Statement.CreateDatabase(name, retention);
+  }
+
+  private Duration retention() {
+    int start = lexer.position();
+    if (lexer.accept("INF")) {
+      return Units.NEVER;
+    }
+    if (expressions.expression() instanceof DurationLiteral(long nanos)
+        && (nanos == 0 || nanos >= TimeUnit.HOURS.toNanos(1))) {
+      return nanos == 0
+          ? Units.NEVER
+          : Collections.min(
+              List.of(Units.NEVER, Duration.ofSeconds(TimeUnit.NANOSECONDS.toSeconds(nanos))));
+    }
+    throw lexer.error("DURATION needs INF, or a duration of at least 1h", start);
   }
 
   // ---- SELECT

@@ -55,6 +55,11 @@ final class SubqueryResults implements Snapshot {
   }
 
   @Override
+  public boolean isBoolean(Measurement measurement, Column field) {
+    return ((SubqueryTable) measurement).isBoolean(field.name());
+  }
+
+  @Override
   public void checkTimeout() {
     stored.checkTimeout();
   }
@@ -135,8 +140,7 @@ final class SubqueryResults implements Snapshot {
         bucketStarts,
         fields.getFirst(),
         (group, bucket, points) -> {
-          Point selected = Reducer.select(selector, points, fields.getFirst());
-          if (selected != null) {
+          for (Point selected : Reducer.selectAll(selector, points, fields.getFirst())) {
             pass(scan, group, selected, fields, consumer);
           }
         });

@@ -51,6 +51,9 @@ final class SubqueryTable implements Measurement {
     @Nullable Object value(Column field) {
       Integer index = indexes.get(field.name());
       Object value = index == null ? null : row.values[index];
+      if (value instanceof Boolean truth) {
+        value = truth ? 1L : 0L;
+      }
       boolean fits = value instanceof String == (field.kind() == Column.Kind.TEXT);
       return fits && !(value instanceof Double number && number.isNaN()) ? value : null;
     }
@@ -62,6 +65,8 @@ final class SubqueryTable implements Measurement {
 
   /// Null for a column that has no value so far.
   private final Map<String, @Nullable ValueType> types = new LinkedHashMap<>();
+
+  private final Map<String, Boolean> hasOnlyBooleans = new HashMap<>(); // by column
 
   SubqueryTable(String name) {
     this.name = name;
@@ -75,6 +80,9 @@ final class SubqueryTable implements Measurement {
       ValueType type = types.get(column);
       for (Row row : result.rows()) {
         type = widen(type, row.values[i]);
+        if (row.values[i] != null) {
+          hasOnlyBooleans.merge(column, row.values[i] instanceof Boolean, Boolean::logicalAnd);
+        }
       }
       types.put(column, type);
     }
@@ -95,7 +103,9 @@ final class SubqueryTable implements Measurement {
     ValueType own =
         value instanceof String
             ? ValueType.STRING
-            : value instanceof Long ? ValueType.INTEGER : ValueType.FLOAT;
+            : value instanceof Long || value instanceof Boolean
+                ? ValueType.INTEGER
+                : ValueType.FLOAT;
     return type == null || own.compareTo(type) < 0 ? own : type;
   }
 
@@ -105,6 +115,10 @@ final class SubqueryTable implements Measurement {
       result.rows.forEach(row -> points.add(new Point(series, result.indexes, row)));
     }
     return points;
+  }
+
+  boolean isBoolean(String field) {
+    return hasOnlyBooleans.getOrDefault(field, false);
   }
 
   ValueType typeOf(String field) {

@@ -59,6 +59,22 @@ SELECT derivative(max(temp)) FROM plant WHERE time >= '2024-01-01 00:01:00' GROU
 SELECT moving_average(temp, 2) FROM plant WHERE site = 'lyon' | [[01:00,21],[03:00,21.5]]
 SELECT mean(*) FROM plant | [[00:00,3.5,14.875]]
 SELECT temp FROM Plant | ``
+SELECT count(DISTINCT state) FROM plant | [[00:00,2]]
+SELECT distinct(t) FROM (SELECT round(temp / 10) AS t FROM plant WHERE site = 'lyon') | [[00:00,2]]
+SELECT top(t, 1), site FROM (SELECT sum(temp) AS t FROM plant GROUP BY site) | [[00:00,63,"lyon"]]
+SELECT bottom(t, site, 2) FROM (SELECT sum(temp) AS t FROM plant GROUP BY site) | [[00:00,-3.5,"oslo"],[00:00,63,"lyon"]]
+SELECT top(temp, 2), max(temp) FROM plant | distinct(), top() and bottom() cannot be combined with other functions
+SELECT top(temp) FROM plant | the last argument of top() must be a positive integer, as in top(power, 3)
+SHOW MEASUREMENTS | [["log"],["odd"],["plant"]]
+SHOW MEASUREMENTS ON home | [["state"],["°C"],["°c"]]
+SHOW SERIES ON home | [["state,entity_id=door"],["°C,entity_id=hall"],["°c,room=hall"]]
+SHOW TAG KEYS ON home | [["entity_id"]] [["entity_id"]] [["room"]]
+SHOW FIELD KEYS ON home | [["state","string"]] [["value","float"]] [["state","float"]]
+SHOW RETENTION POLICIES ON home | [["autogen","720h0m0s","168h0m0s",1,true]]
+SELECT * FROM home.."°C" | [[00:00,"hall",21.5]]
+SELECT last(state) FROM home.autogen.state | [[00:02,"unavailable"]]
+SELECT * FROM home..plant | ``
+SELECT * FROM home | ``
 SELECT mixed, mixed_text FROM odd | [[00:00,null,"starting"],[00:01,1,null]]
 SELECT mixed FROM odd WHERE mixed = true | [[00:01,1]]
 SELECT twice FROM odd | [[00:01,1],[00:01,2]]
@@ -133,7 +149,7 @@ SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and th
         .isEqualTo(
 """
 {"results":[{"statement_id":0,"series":[{"name":"plant","tags":{"site":"oslo"},"columns":["time","t"],"values":[[1704067230,-35000003.5]]}]},\
-{"statement_id":1,"error":"database not found: x; use relais"},{"statement_id":2,"error":"not executed"}]}
+{"statement_id":1,"error":"database not found: x; use relais or home"},{"statement_id":2,"error":"not executed"}]}
 """);
   }
 

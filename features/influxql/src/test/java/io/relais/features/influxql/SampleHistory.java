@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.api.Json;
+import io.relais.features.telemetry.Databases;
+import io.relais.features.telemetry.stream.WriteResult;
 import io.relais.plugins.history.DuckHistory;
 import io.relais.plugins.history.HistorySettings;
+import io.relais.rest.Call;
 import io.relais.spi.Point;
 import io.relais.spi.Units;
 import io.relais.telemetry.rule.Format;
@@ -14,6 +17,7 @@ import io.relais.telemetry.rule.Rule;
 import io.relais.telemetry.sink.StreamBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,11 +34,49 @@ final class SampleHistory implements AutoCloseable {
   private static final Instant NOW = START.plusSeconds(270);
 
   private final DuckHistory history;
+  private final Databases databases =
+      new Databases() {
+        @Override
+        public List<String> names() {
+          return List.of("home");
+        }
+
+        @Override
+        public boolean exists(String name) {
+          return names().contains(name);
+        }
+
+        @Override
+        public Duration retention(String name) {
+          return Duration.ofDays(30);
+        }
+
+        @Override
+        public void create(Call call, String name, Duration retention) {
+          throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public WriteResult write(String name, InputStream lines, long unitNanos) {
+          throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void catchUp(String name) {}
+      };
 
   SampleHistory(Duration timeout) throws IOException {
     var settings = new HistorySettings(Units.NEVER, 1_000, 256 << 20, timeout);
     history = new DuckHistory(null, settings, () -> Long.MAX_VALUE, 1L << 30);
-    history.change(settings, List.of(rule("plant"), rule("odd"), rule("log")));
+    history.change(
+        settings,
+        List.of(rule("plant"), rule("odd"), rule("log"), Rule.of("home", "", Rule.HISTORY)));
+    write(
+        "home",
+        List.of(
+            inDatabase(0, "°C", "entity_id", "hall", Point.Field.of("value", 21.5)),
+            inDatabase(1, "°c", "room", "hall", Point.Field.of("state", 1)),
+            inDatabase(2, "state", "entity_id", "door", Point.Field.of("state", "unavailable"))));
     write(
         "plant",
         List.of(
@@ -89,6 +131,14 @@ final class SampleHistory implements AutoCloseable {
         List.of(fields));
   }
 
+  private static Point inDatabase(
+      int second, String measurement, String tag, String value, Point.Field field) {
+    return new Point(
+        TimeLiterals.nanos(START.plusSeconds(second)),
+        new TreeMap<>(Map.of(Rule.MEASUREMENT_TAG, measurement, tag, value)),
+        List.of(field));
+  }
+
   private void write(String measurement, List<Point> points) throws IOException {
     long arrival = NOW.toEpochMilli();
     history.write(
@@ -100,7 +150,12 @@ final class SampleHistory implements AutoCloseable {
 
   String request(long heapBytes, Map<String, String> parameters) {
     var response = new ByteArrayOutputStream();
-    new QueryEndpoint(_ -> history, () -> NOW, heapBytes).handle(parameters, response);
+    try {
+      new QueryEndpoint(_ -> history, databases, () -> NOW, heapBytes)
+          .respond(QueryEndpoint.parse(parameters), parameters, _ -> {}, response);
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
     return response.toString(UTF_8);
   }
 

@@ -32,8 +32,7 @@ class StatementParserTest {
 SELECT v FROM a, (SELECT v FROM b) | a subquery in SHOW or next to a measurement is not supported (line 1, char 18)
 SELECT v INTO b FROM a | INTO is not supported
 SELECT mean(elapsed(v)) FROM a | the function elapsed() is not supported
-SELECT TOP(v, 3) FROM a | the function top() is not supported
-SELECT count(DISTINCT v) FROM a | distinct() is not supported
+SELECT SAMPLE(v, 3) FROM a | the function sample() is not supported
 SELECT v::integer FROM a | the cast ::integer is not supported
 SELECT v & 4 FROM a | a bitwise operator is not supported
 SELECT v FROM a ORDER BY v | only ORDER BY time is supported
@@ -41,7 +40,12 @@ SHOW SERIES CARDINALITY | CARDINALITY is not supported
 SHOW CONTINUOUS QUERIES | is not supported
 SHOW TAG VALUES CARDINALITY WITH KEY = a | CARDINALITY is not supported
 EXPLAIN SELECT v FROM a | EXPLAIN is not supported
-SHOW DATABASES; drop database relais | read-only, so DROP is not supported
+SHOW DATABASES; drop database relais | DROP is not supported
+CREATE CONTINUOUS QUERY q ON home BEGIN | a continuous query is not supported
+CREATE RETENTION POLICY year ON home DURATION 52w | a retention policy other than autogen is not supported
+CREATE DATABASE home WITH DURATION 1d NAME day | a retention policy other than autogen is not supported
+CREATE DATABASE home WITH DURATION 5m | DURATION needs INF, or a duration of at least 1h
+CREATE USER ann WITH PASSWORD 'x' | CREATE USER is not supported
 SELECT v FROM living-room | put a name with a hyphen in double quotes
 from(bucket: "relais") | Flux is not supported
 SELECT FROM a | found FROM, expected identifier

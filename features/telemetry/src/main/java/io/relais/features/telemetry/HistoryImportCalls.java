@@ -100,6 +100,10 @@ final class HistoryImportCalls {
     if (call.flag("replace")) {
       HistoryDeletionCalls.requireCorrections(telemetry, store);
     }
+    if (telemetry.settings().rules().stream()
+        .anyMatch(rule -> rule.isDatabase() && rule.name().equals(name))) {
+      RuleDatabases.requireFinalized(telemetry);
+    }
     Import into = telemetry.importTo(name, call.flag("replace"));
     if (into == null) {
       throw ApiException.notFound(

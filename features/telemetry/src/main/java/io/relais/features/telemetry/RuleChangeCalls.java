@@ -177,12 +177,16 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
   }
 
   private void put(Call call) {
-    String name = call.path("name");
+    put(call, call.path("name"), RuleDefinitions.setting(call.body(RuleDefinition.class)));
+  }
+
+  /// Creates or replaces a rule, for a caller who may do that.
+  void put(Call call, String name, JsonNode setting) {
     if (telemetry.settings().rules().stream().noneMatch(rule -> rule.name().equals(name))) {
       deviceRules.dropSinkTags(List.of(name)); // of a deleted rule with this name
       new EndedAlarms(documents).forgetRule(name);
     }
-    put(call, name, RuleDefinitions.setting(call.body(RuleDefinition.class)), isOfDevice(name));
+    put(call, name, setting, isOfDevice(name));
   }
 
   private boolean isOfDevice(String name) {
@@ -291,6 +295,7 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
               throw ApiException.invalid("name", "differs only in case from the rule " + other);
             });
     if (isOfDevice
+        && !rule.isDatabase()
         && deviceRules.takes(rule, sinks())
         && running.configuration().telemetry().history() != null) {
       JsonNode before = deviceRules.get(name);

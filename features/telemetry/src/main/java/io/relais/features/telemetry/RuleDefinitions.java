@@ -55,6 +55,9 @@ final class RuleDefinitions {
   static RuleDefinition of(Rule rule) {
     Map<String, Object> values = Conversion.components(rule);
     values.putAll(Conversion.components(rule.layout()));
+    if (rule.isDatabase()) {
+      values.put("database", true);
+    }
     return definition(RuleDefinition.class, values);
   }
 

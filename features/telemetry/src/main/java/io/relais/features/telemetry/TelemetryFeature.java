@@ -142,6 +142,10 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     return telemetry.history();
   }
 
+  public Databases databases() {
+    return new RuleDatabases(telemetry, store, ruleChanges, context.api());
+  }
+
   /// Those of all boards.
   public List<Board.Tile> tiles() {
     return boards.tiles();

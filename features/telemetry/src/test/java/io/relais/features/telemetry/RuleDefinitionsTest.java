@@ -21,9 +21,9 @@ class RuleDefinitionsTest {
 
     assertThat(keys("", RuleDefinition.class)).as("RuleDefinition").hasSameElementsAs(keys);
     assertThat(keys("", Rule.class))
-        .as("Rule")
         .filteredOn(key -> !key.equals(".name"))
-        .hasSameElementsAs(keys);
+        .as("Rule, in which an empty filter stands for a database")
+        .hasSameElementsAs(keys.stream().filter(key -> !key.equals(".database")).toList());
   }
 
   @Test

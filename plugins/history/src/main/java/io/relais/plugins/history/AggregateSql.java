@@ -15,7 +15,8 @@ final class AggregateSql {
   static boolean isInSummaries(Aggregate aggregate) {
     return switch (aggregate.kind()) {
       case COUNT, SUM, MEAN, MIN, MAX, FIRST, LAST, SPREAD -> true;
-      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL -> false;
+      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL, COUNT_DISTINCT, DISTINCT, TOP, BOTTOM ->
+          false;
     };
   }
 
@@ -24,6 +25,7 @@ final class AggregateSql {
     String value = Columns.sql(field);
     return switch (aggregate.kind()) {
       case COUNT -> "count(*)";
+      case COUNT_DISTINCT -> "count(DISTINCT %s)".formatted(value);
       case SUM -> "sum(%s)".formatted(value);
       case MEAN -> "avg(%s::DOUBLE)".formatted(value);
       case MEDIAN -> "median(%s::DOUBLE)".formatted(value);
@@ -39,7 +41,8 @@ final class AggregateSql {
       case MODE ->
           "if(count(DISTINCT %1$s) = count(*), min(%1$s), mode(%1$s ORDER BY time, %1$s))"
               .formatted(value);
-      case INTEGRAL -> throw new IllegalStateException("An integral is built from areas");
+      case INTEGRAL, DISTINCT, TOP, BOTTOM ->
+          throw new IllegalStateException(aggregate + " is not an aggregate of SQL");
     };
   }
 
@@ -54,7 +57,7 @@ final class AggregateSql {
       case FIRST -> valueAtMaximum("oldest", "-epoch_ns(since)", isOneSeries);
       case LAST -> valueAtMaximum("newest", "time", isOneSeries);
       case SPREAD -> "max(high) - min(low)";
-      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL ->
+      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL, COUNT_DISTINCT, DISTINCT, TOP, BOTTOM ->
           throw new IllegalStateException("Summaries do not contain " + aggregate);
     };
   }
@@ -72,7 +75,19 @@ final class AggregateSql {
       case MAX -> "time, high";
       case FIRST -> "since, oldest";
       case LAST -> "time, newest";
-      case COUNT, SUM, MEAN, MEDIAN, SPREAD, STDDEV, PERCENTILE, MODE, INTEGRAL ->
+      case COUNT,
+          SUM,
+          MEAN,
+          MEDIAN,
+          SPREAD,
+          STDDEV,
+          PERCENTILE,
+          MODE,
+          INTEGRAL,
+          COUNT_DISTINCT,
+          DISTINCT,
+          TOP,
+          BOTTOM ->
           throw new IllegalStateException("Summaries have no point for " + selector);
     };
   }

@@ -31,21 +31,24 @@ final class CardinalityBudget {
   /// have a hundredth of the series and of the heap, and a fiftieth of the columns, even if others
   /// have taken everything. A small one can have less, and its columns do not count.
   CardinalityBudget lendTo(MeasurementWriter writer) {
-    boolean isSmall = writer.measurement.tables.isShared;
-    int parts = isSmall ? 10_000 : 100;
     add(writer, 1);
-    var own =
-        new CardinalityBudget(
-            Math.max(series, seriesMax / parts),
-            isSmall ? Long.MAX_VALUE : Math.max(columns, columnsMax / 50),
-            Math.max(heapBytes, heapBytesMax / parts));
+    CardinalityBudget own = withGuaranteedShare(writer.measurement.tables.isShared);
     own.take(writer);
     return own;
   }
 
+  /// The room of a measurement that has nothing yet.
+  CardinalityBudget withGuaranteedShare(boolean isSmall) {
+    int parts = isSmall ? 10_000 : 100;
+    return new CardinalityBudget(
+        Math.max(series, seriesMax / parts),
+        isSmall ? Long.MAX_VALUE : Math.max(columns, columnsMax / 50),
+        Math.max(heapBytes, heapBytesMax / parts));
+  }
+
   private void add(MeasurementWriter writer, long sign) {
     series += sign * writer.measurement.series.size();
-    columns += writer.measurement.tables.isShared ? 0 : sign * writer.measurement.columns().size();
+    columns += sign * writer.measurement.budgetedColumns();
     heapBytes += sign * writer.heapBytes;
   }
 }

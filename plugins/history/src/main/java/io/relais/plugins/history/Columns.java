@@ -2,6 +2,8 @@ package io.relais.plugins.history;
 
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.KeyedTags;
+import io.relais.telemetry.history.Series;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -19,22 +21,27 @@ import tools.jackson.databind.json.JsonMapper;
 /// Adds and removes the columns of a measurement, and keeps its view up to date. Names from
 /// payloads appear only in the view.
 ///
-/// Owner: the writer of the history. Limits: [#FIELDS_MAX] and [#TAGS_MAX].
+/// Owner: the writer of the history. Limits: [#FIELDS_MAX] and [#TAGS_MAX], or in a database
+/// [#DATABASE_FIELDS_MAX] and [#DATABASE_TAGS_MAX].
 final class Columns {
   static final int FIELDS_MAX = 200;
   static final int TAGS_MAX = 32;
+  static final int DATABASE_FIELDS_MAX = 2_000;
+  static final int DATABASE_TAGS_MAX = 250;
 
   /// A column in the layout. A flag that is missing is false.
   ///
   /// @param yields whether this column of texts gives its label to numbers when they come
   /// @param integer whether it has only integers, and stores them exactly
+  /// @param bool whether all its integers were written as booleans
   private record Stored(
       int slot,
       Column.Kind kind,
       String name,
       String label,
       @Nullable Boolean yields,
-      @Nullable Boolean integer) {}
+      @Nullable Boolean integer,
+      @Nullable Boolean bool) {}
 
   private final Database database;
   private final StoredMeasurement measurement;
@@ -44,6 +51,7 @@ final class Columns {
   private final List<Column> all = new ArrayList<>();
   private final BitSet yielding = new BitSet(); // by slot
   private final BitSet integers = new BitSet(); // by slot
+  private final BitSet booleans = new BitSet(); // by slot
 
   /// @param stored as [#store] wrote them
   Columns(Database database, StoredMeasurement measurement, String stored) {
@@ -53,8 +61,9 @@ final class Columns {
       remember(new Column(one.slot, one.kind, one.name, one.label));
       yielding.set(one.slot, Boolean.TRUE.equals(one.yields));
       integers.set(one.slot, Boolean.TRUE.equals(one.integer));
+      booleans.set(one.slot, Boolean.TRUE.equals(one.bool));
     }
-    measurement.setColumns(all, this::isInteger);
+    measurement.setColumns(all, this::isInteger, this::isBoolean);
   }
 
   @Nullable Column of(Point.Field field) {
@@ -65,31 +74,42 @@ final class Columns {
     return integers.get(column.slot());
   }
 
+  private boolean isBoolean(Column column) {
+    return booleans.get(column.slot());
+  }
+
   boolean hasTags(Point point) {
     return named(Column.Kind.TAG).keySet().containsAll(point.tags().keySet());
   }
 
   /// Adds the columns that these points need, as far as the limits allow.
-  void widen(List<Point> points, CardinalityBudget room) throws SQLException {
+  void widen(List<Point> points, CardinalityBudget room, boolean isOfDatabase) throws SQLException {
     int before = all.size();
     Set<Column> fractional = new HashSet<>();
+    Set<Column> numeric = new HashSet<>(); // that had only booleans
     for (Point point : points) {
-      for (String tag : point.tags().keySet()) {
-        add(Column.Kind.TAG, tag, false, room);
+      // Finding a series is quick if its key is known, and then its tags have their columns.
+      if (!(point.tags() instanceof KeyedTags)
+          || measurement.find(Series.key(point.tags())) == null) {
+        point.tags().forEach((tag, unused) -> add(Column.Kind.TAG, tag, null, room, isOfDatabase));
       }
       for (Point.Field field : point.fields()) {
-        Column column = add(kind(field), field.name(), field.integer() != null, room);
+        Column column = add(kind(field), field.name(), field, room, isOfDatabase);
+        if (column != null && isBoolean(column) && !field.isBoolean()) {
+          numeric.add(column);
+        }
         if (column != null
             && field.integer() == null
             && isInteger(column)
-            && field.number() != (double) (long) field.number()) {
+            && (isOfDatabase || field.number() != (double) (long) field.number())) {
           fractional.add(column);
         }
       }
     }
     alter(
         all.subList(before, all.size()),
-        one -> measurement.tables.add(database, one, isInteger(one)));
+        one -> measurement.tables.add(database, one, isInteger(one), isOfDatabase));
+    alter(numeric, one -> booleans.clear(one.slot()));
     alter(
         fractional,
         one -> {
@@ -98,18 +118,20 @@ final class Columns {
         });
   }
 
+  /// @param first the first value of a field; null for a tag
   /// @return null if there is no room for it
   private @Nullable Column add(
-      Column.Kind kind, String name, boolean isInteger, CardinalityBudget room) {
+      Column.Kind kind,
+      String name,
+      Point.@Nullable Field first,
+      CardinalityBudget room,
+      boolean isOfDatabase) {
     Column known = named(kind).get(name);
     if (known != null) {
       return known;
     }
 
-    if (room.columns <= 0
-        || (kind == Column.Kind.TAG
-            ? tags.size() >= TAGS_MAX
-            : all.size() - tags.size() >= FIELDS_MAX)) {
+    if (!hasRoom(kind, room, isOfDatabase)) {
       return null;
     }
     var slots = new BitSet();
@@ -126,9 +148,19 @@ final class Columns {
     var added = new Column(slots.nextClearBit(0), kind, name, label(kind, name));
     remember(added);
     yielding.set(added.slot(), kind == Column.Kind.TEXT);
-    integers.set(added.slot(), isInteger);
+    integers.set(added.slot(), first != null && first.integer() != null);
+    booleans.set(added.slot(), first != null && first.isBoolean());
     room.columns--;
     return added;
+  }
+
+  private boolean hasRoom(Column.Kind kind, CardinalityBudget room, boolean isOfDatabase) {
+    boolean isTag = kind == Column.Kind.TAG;
+    int count = isTag ? tags.size() : all.size() - tags.size();
+    if (isOfDatabase && !measurement.tables.isShared) {
+      return count < (isTag ? DATABASE_TAGS_MAX : DATABASE_FIELDS_MAX);
+    }
+    return room.columns > 0 && count < (isTag ? TAGS_MAX : FIELDS_MAX);
   }
 
   /// `state`, or if that is taken `state_text`, `state_text_2` and so on.
@@ -185,7 +217,7 @@ final class Columns {
           }
           store();
         });
-    measurement.setColumns(all, this::isInteger);
+    measurement.setColumns(all, this::isInteger, this::isBoolean);
   }
 
   private void store() throws SQLException {
@@ -202,7 +234,8 @@ final class Columns {
                                 one.name(),
                                 one.label(),
                                 yielding.get(one.slot()),
-                                isInteger(one)))
+                                isInteger(one),
+                                isBoolean(one)))
                     .toList()),
         measurement.id);
     database.run(
@@ -230,7 +263,7 @@ final class Columns {
     return field.integer() == null ? (long) field.number() : field.integer();
   }
 
-  private static Column.Kind kind(Point.Field field) {
+  static Column.Kind kind(Point.Field field) {
     return field.text() == null ? Column.Kind.NUMBER : Column.Kind.TEXT;
   }
 

@@ -1,12 +1,12 @@
 package io.relais.plugins.history;
 
+import static java.util.stream.Collectors.joining;
+
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.TagFilter;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// Deletes series and time ranges of one measurement on request. The offset in the stream stays, so
 /// that deleted points do not come back.
@@ -28,7 +28,8 @@ final class Deleter {
     List<Column> fields = fields(deletion);
     long points =
         measurement.count(
-            database, String.join(" AND ", series, range(deletion).sql(), hasAny(fields)));
+            database,
+            String.join(" AND ", series, range(deletion).sql(), measurement.tables.hasAny(fields)));
     return database.read(
         "SELECT count(*), epoch_ns(min(since)) // 1000000, epoch_ns(max(time)) // 1000000 + 1 FROM %s WHERE %s AND %s AND %s"
             .formatted(measurement.quarters(), series, isOfSlots(fields), overlaps(deletion)),
@@ -115,16 +116,16 @@ final class Deleter {
     Tables tables = measurement.tables;
     List<Column> others =
         measurement.fields().stream().filter(field -> !fields.contains(field)).toList();
-    measurement.delete(database, tables.points(), condition + " AND NOT " + hasAnyInTable(others));
+    measurement.delete(database, tables.points(), condition + " AND NOT " + tables.hasAny(others));
     if (!others.isEmpty()) {
       database.run(
           "UPDATE %s SET %s WHERE %s AND %s AND %s"
               .formatted(
                   tables.points(),
-                  fields.stream().map(tables::clear).collect(Collectors.joining(", ")),
+                  tables.clear(fields),
                   measurement.isOwn(),
                   condition,
-                  hasAnyInTable(fields)));
+                  tables.hasAny(fields)));
     }
   }
 
@@ -143,21 +144,9 @@ final class Deleter {
   }
 
   private static String isOfSlots(List<Column> fields) {
-    return anyOf(fields, field -> "slot = " + field.slot());
-  }
-
-  private static String hasAny(List<Column> fields) {
-    return anyOf(fields, field -> Columns.sql(field) + " IS NOT NULL");
-  }
-
-  private String hasAnyInTable(List<Column> fields) {
-    return anyOf(fields, field -> measurement.tables.column(field, false) + " IS NOT NULL");
-  }
-
-  private static String anyOf(List<Column> fields, Function<Column, String> condition) {
     return fields.stream()
-        .map(field -> " OR " + condition.apply(field))
-        .collect(Collectors.joining("", "(false", ")"));
+        .map(field -> ", " + field.slot())
+        .collect(joining("", "slot IN (-1", ")"));
   }
 
   private static String overlaps(Deletion deletion) {

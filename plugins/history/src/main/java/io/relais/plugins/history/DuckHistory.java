@@ -10,6 +10,7 @@ import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.PendingDeletion;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.WriteCheck;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,7 +90,8 @@ public final class DuckHistory implements History, Corrections {
       long summaries = rule.summaryRetention() == null ? 0 : rule.summaryRetention().toMillis();
       retentions.put(
           rule.name(),
-          new RetentionPolicy(points, Math.max(points, summaries), rule.layout().hasReadings()));
+          new RetentionPolicy(
+              points, Math.max(points, summaries), rule.layout().hasReadings(), rule.isDatabase()));
     }
     settings = new Current(limits, retentions);
   }
@@ -101,7 +103,27 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public <T> Optional<T> read(Function<Snapshot, T> query) throws IOException {
-    return file.exists() ? Optional.of(queries.inSnapshot(query)) : Optional.empty();
+    return file.exists()
+        ? Optional.of(queries.inSnapshot(this::isDatabase, query))
+        : Optional.empty();
+  }
+
+  private boolean isDatabase(String rule) {
+    RetentionPolicy policy = settings.retentions.get(rule);
+    return policy != null && policy.isDatabase();
+  }
+
+  @Override
+  public WriteCheck checkWrite(String database, boolean allowsMixedTypes) throws IOException {
+    Catalog catalog = file.catalog();
+    MeasurementWriter writer = catalog.find(database);
+    return new DatabaseWriteCheck(
+        writer == null ? null : writer.measurement,
+        () ->
+            writer == null
+                ? room(catalog, settings).withGuaranteedShare(false)
+                : room(catalog, settings).lendTo(writer),
+        allowsMixedTypes);
   }
 
   @Override
@@ -198,7 +220,7 @@ public final class DuckHistory implements History, Corrections {
           for (History.Write one : all) {
             MeasurementWriter.Admitted rows = admit(catalog, now, room, one);
             if (rows != null) {
-              admitted.add(rows.writer().withoutRepeats(rows));
+              admitted.add(rows.writer().withoutRepeats(rows, one.rejections()));
             }
           }
           catalog.store(admitted);

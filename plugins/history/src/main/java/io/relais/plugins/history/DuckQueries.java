@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -232,18 +233,7 @@ public final class DuckQueries implements Queries {
           byte[] start = from.readNBytes(4);
           upload.isJson = Arrays.equals(start, "PAR1".getBytes(UTF_8));
           Path saved = upload.isJson ? file.exports.resolve("upload") : upload.file();
-          long bytesMax = Math.min(IMPORT_BYTES_MAX, spareBytes.getAsLong() / 4);
-          try (OutputStream to = Files.newOutputStream(saved)) {
-            long bytes = 0;
-            for (byte[] part = start; part.length > 0; part = from.readNBytes(64 << 10)) {
-              bytes += part.length;
-              if (bytes > bytesMax) {
-                throw new QueryFailure(
-                    "The file is larger than " + (bytesMax >> 20) + " MiB; split it");
-              }
-              to.write(part);
-            }
-          }
+          save(start, from, saved, IMPORT_BYTES_MAX);
           if (upload.isJson) {
             write(
                 sqlThread,
@@ -252,6 +242,33 @@ public final class DuckQueries implements Queries {
                 upload.file());
           }
         });
+  }
+
+  @Override
+  public Upload receiveLarge(InputStream from) throws IOException {
+    await(threads, file::catalog, () -> null, () -> {}); // it may not exist yet
+    return filled(upload -> save(from.readNBytes(1), from, upload.file(), Long.MAX_VALUE));
+  }
+
+  /// @param start the bytes that were read from the upload already
+  private void save(byte[] start, InputStream rest, Path target, long limit) throws IOException {
+    long bytesMax = Math.min(limit, spareBytes.getAsLong() / 4);
+    try (OutputStream to = Files.newOutputStream(target)) {
+      long bytes = 0;
+      for (byte[] part = start; part.length > 0; part = rest.readNBytes(64 << 10)) {
+        bytes += part.length;
+        if (bytes > bytesMax) {
+          throw new QueryFailure(
+              "The file is larger than %d MiB%s; split it"
+                  .formatted(
+                      bytesMax >> 20,
+                      bytesMax < limit
+                          ? ", which is a quarter of the node's free disk space"
+                          : ""));
+        }
+        to.write(part);
+      }
+    }
   }
 
   private void write(ExecutorService on, Work<String> select, String options, Path to)
@@ -323,8 +340,8 @@ public final class DuckQueries implements Queries {
         });
   }
 
-  <T> T inSnapshot(Function<Snapshot, T> query) throws IOException {
-    return read((catalog, database) -> DuckSnapshot.read(catalog, database, query));
+  <T> T inSnapshot(Predicate<String> isDatabase, Function<Snapshot, T> query) throws IOException {
+    return read((catalog, database) -> DuckSnapshot.read(catalog, database, isDatabase, query));
   }
 
   private void requireHistory() {

@@ -17,12 +17,14 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,16 +44,20 @@ final class DuckSnapshot implements Snapshot {
 
   private final Catalog catalog;
   private final Database database;
+  private final Predicate<String> isDatabase;
 
-  private DuckSnapshot(Catalog catalog, Database database) {
+  private DuckSnapshot(Catalog catalog, Database database, Predicate<String> isDatabase) {
+    this.isDatabase = isDatabase;
     this.catalog = catalog;
     this.database = database;
   }
 
-  static <T> T read(Catalog catalog, Database database, Function<Snapshot, T> query)
+  /// @param isDatabase tests the name of a rule
+  static <T> T read(
+      Catalog catalog, Database database, Predicate<String> isDatabase, Function<Snapshot, T> query)
       throws SQLException {
     try {
-      return query.apply(new DuckSnapshot(catalog, database));
+      return query.apply(new DuckSnapshot(catalog, database, isDatabase));
     } catch (UncheckedSqlException e) {
       var failure = (SQLException) requireNonNull(e.getCause());
       if (Database.problem(failure).startsWith("Out of Memory")) {
@@ -64,12 +70,28 @@ final class DuckSnapshot implements Snapshot {
 
   @Override
   public List<Measurement> measurements() {
-    return List.copyOf(catalog.measurements());
+    return catalog.measurements().stream()
+        .filter(measurement -> !isDatabase.test(measurement.name()))
+        .map(Measurement.class::cast)
+        .toList();
+  }
+
+  @Override
+  public List<Measurement> measurementsOf(String name) {
+    MeasurementWriter writer = catalog.find(name);
+    return writer == null
+        ? List.of()
+        : List.copyOf(DatabaseMeasurement.allIn(writer.measurement).values());
   }
 
   @Override
   public ValueType typeOf(Measurement measurement, Column field) {
-    return ((StoredMeasurement) measurement).typeOf(field);
+    return DatabaseMeasurement.stored(measurement).typeOf(field);
+  }
+
+  @Override
+  public boolean isBoolean(Measurement measurement, Column field) {
+    return DatabaseMeasurement.stored(measurement).hasOnlyBooleans(field);
   }
 
   @Override
@@ -174,7 +196,9 @@ WHERE %1$s < last_bucket LIMIT 1
       throw new QueryFailure(
           "%s needs raw points, but \"%s\" has only 15-minute summaries up to %s; start the time range later, or select only count, sum, mean, min, max, first, last or spread, without further fields and without conditions on fields"
               .formatted(
-                  needsPoints, sql.measurement.name(), Instant.EPOCH.plusNanos(newestNanos)));
+                  needsPoints,
+                  sql.scan.measurement().name(),
+                  Instant.EPOCH.plusNanos(newestNanos)));
     }
     return newestNanos >= 0;
   }
@@ -197,7 +221,18 @@ WHERE %1$s < last_bucket LIMIT 1
       Column field,
       List<Aggregate> aggregates,
       BucketConsumer consumer) {
-    var sql = new ScanSql(scan);
+    Scan rest = withField(scan, field);
+    if (bucketStarts.length == 1
+        && aggregates.stream().allMatch(aggregate -> aggregate.kind() == Aggregate.Kind.LAST)) {
+      rest =
+          LastValues.read(
+              rest,
+              field,
+              (group, series, time, values) ->
+                  consumer.accept(
+                      group, 0, Collections.nCopies(aggregates.size(), values[0]).toArray()));
+    }
+    var sql = new ScanSql(rest);
     if (sql.isEmpty()) {
       return;
     }
@@ -312,17 +347,18 @@ GROUP BY 1, 2
       List<Column> fields,
       PointConsumer consumer) {
     Column field = fields.getFirst();
-    List<List<Series>> pending = new ArrayList<>(scan.groups());
-    pending.replaceAll(
-        group -> group.stream().filter(series -> ((StoredSeries) series).has(field)).toList());
-
+    Scan rest = withField(scan, field);
+    if (selector.kind() == Aggregate.Kind.LAST && bucketStarts.length == 1 && fields.size() == 1) {
+      rest = LastValues.read(rest, field, consumer);
+    }
+    List<List<Series>> pending = new ArrayList<>(rest.groups());
     // The last value is usually recent, so a short scan finds it for most groups.
-    long recentNanos = recentNanos(scan, field);
+    long recentNanos = recentNanos(rest, field);
     if (selector.kind() == Aggregate.Kind.LAST
         && bucketStarts.length == 1
         && recentNanos > scan.fromNanos()) {
       selectInRange(
-          scan.withRange(recentNanos, scan.toNanos()),
+          rest.withRange(recentNanos, scan.toNanos()),
           bucketStarts,
           selector,
           fields,
@@ -332,6 +368,16 @@ GROUP BY 1, 2
           });
     }
     selectInRange(scan.withGroups(pending), bucketStarts, selector, fields, consumer);
+  }
+
+  /// Leaves out the series that lack a field, which often saves a statement in a database.
+  private static Scan withField(Scan scan, Column field) {
+    return scan.withGroups(
+        scan.groups().stream()
+            .map(
+                group ->
+                    group.stream().filter(series -> ((StoredSeries) series).has(field)).toList())
+            .toList());
   }
 
   /// An hour before the newest value that the scan can find.
@@ -365,6 +411,10 @@ GROUP BY 1, 2
             fields.size() > 1
                 ? "a field next to a selector"
                 : needsPoints(scan, List.of(selector)));
+    if (selector.kind().choosesSeveral()) {
+      readPoints(sql, several(sql, bucketStarts, selector, fields), fields, consumer);
+      return;
+    }
     boolean isLast = selector.kind() == Aggregate.Kind.LAST;
     String byTime = isLast ? "ORDER BY time DESC" : "ORDER BY time";
     if ((isLast || selector.kind() == Aggregate.Kind.FIRST)
@@ -374,7 +424,7 @@ GROUP BY 1, 2
       readPoints(
           sql,
           "%s %s, %s DESC LIMIT 1"
-              .formatted(sql.points(List.of(field)), byTime, Columns.sql(field)),
+              .formatted(sql.points(List.of(field), fields), byTime, Columns.sql(field)),
           fields,
           consumer);
       return;
@@ -386,7 +436,7 @@ GROUP BY 1, 2
             .formatted(
                 AggregateSql.bucketIndex(bucketStarts),
                 fields.stream().map(Columns::sql).distinct().collect(joining(", ")),
-                sql.points(List.of(field)));
+                sql.points(List.of(field), fields));
     if (hasExpired) {
       candidates +=
           " UNION ALL SELECT %s, series, %s FROM %s"
@@ -406,6 +456,25 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
                 Columns.sql(field),
                 byTime);
     readPoints(sql, selected, fields, consumer);
+  }
+
+  /// A table of the points of a selector that chooses several in each bucket.
+  private static String several(
+      ScanSql sql, long[] bucketStarts, Aggregate selector, List<Column> fields) {
+    String value = Columns.sql(fields.getFirst());
+    String window =
+        selector.kind() == Aggregate.Kind.DISTINCT
+            ? ", %s ORDER BY time) = 1".formatted(value)
+            : " ORDER BY %s %s, time, series) <= %s"
+                .formatted(
+                    value,
+                    selector.kind() == Aggregate.Kind.TOP ? "DESC" : "ASC",
+                    (long) selector.argument());
+    return "(SELECT *, %s AS bucket FROM %s) QUALIFY row_number() OVER (PARTITION BY group_key, bucket%s"
+        .formatted(
+            AggregateSql.bucketIndex(bucketStarts),
+            sql.withGroupKey(sql.points(List.of(fields.getFirst()), fields)),
+            window);
   }
 
   // ---- results

@@ -190,7 +190,7 @@ SELECT count(*) FILTER (WHERE is_point), count(*) FILTER (WHERE NOT is_point), e
 FROM (SELECT true AS is_point, time AS since FROM %s WHERE %s UNION ALL SELECT false, since FROM %s WHERE %s)
 """
                 .formatted(
-                    measurement.points(),
+                    measurement.points(List.of()),
                     new TimeRange(delay.current.points, wanted.points).sql(),
                     measurement.quarters(),
                     new TimeRange(delay.current.summaries, wanted.summaries).sql()),

@@ -63,7 +63,7 @@ final class LatestValues {
     String chosen = StoredMeasurement.isOneOf(series);
     String values =
         "SELECT series, time, %1$s AS v FROM %2$s WHERE %3$s AND %1$s IS NOT NULL"
-            .formatted(Columns.sql(column), measurement.points(), chosen);
+            .formatted(Columns.sql(column), measurement.points(List.of(column)), chosen);
     boolean isText = column.kind() == Column.Kind.TEXT;
     Map<Integer, Series.Value> found = new HashMap<>();
     database.each(

@@ -45,7 +45,7 @@ final class MeasurementWriter {
   final LatestValues latest;
   final SummaryCache cache;
   final Expiry expiry;
-  long heapBytes;
+  long heapBytes; // other threads read it only for an estimate
   private final Database database;
   private final Columns columns;
   private long stream;
@@ -74,7 +74,7 @@ final class MeasurementWriter {
   /// Adds a series that the database has.
   StoredSeries load(int id, String tags) {
     var series = new StoredSeries(id, Series.key(JsonMapper.shared().readValue(tags, TAGS)));
-    measurement.series.put(series.key(), series);
+    measurement.add(series);
     lastSeries = Math.max(lastSeries, id);
     return series;
   }
@@ -92,8 +92,21 @@ final class MeasurementWriter {
   }
 
   /// What a batch adds. The measurement has the columns for it.
+  ///
+  /// @param replaced the stored points that the rows replace
   record Admitted(
-      MeasurementWriter writer, Batch batch, List<StoredSeries> added, List<Row> rows) {}
+      MeasurementWriter writer,
+      Batch batch,
+      List<StoredSeries> added,
+      List<Row> rows,
+      @Nullable StoredPoints replaced) {
+    /// @param merge null: no points are stored
+    Admitted with(@Nullable PointMerge merge) {
+      return merge == null
+          ? new Admitted(writer, batch, added, List.of(), null)
+          : new Admitted(writer, batch, added, merge.rows(), merge.replaced());
+    }
+  }
 
   /// [#store] must follow.
   Admitted admit(
@@ -108,36 +121,63 @@ final class MeasurementWriter {
       rejections.add(
           batch.points().size() - points.size(), "A point is older than the retention period");
     }
-    columns.widen(points, room);
+    boolean isDatabase = retention.wanted().isDatabase();
+    columns.widen(points, room, isDatabase);
+    // In a database, the latest value must be the newest, even in a forecast. Otherwise, a repeated
+    // point would not be recognized as late after a start.
+    long futureNanos =
+        isDatabase ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000);
     List<StoredSeries> added = new ArrayList<>();
     List<Row> admitted = new ArrayList<>(points.size());
     for (Point point : points) {
-      String problem =
-          admitPoint(
-              point,
-              TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000),
-              room,
-              added,
-              admitted);
+      String problem = admitPoint(point, futureNanos, room, added, admitted);
       if (problem != null) {
         rejections.add(1, problem);
       }
     }
     expiry.onWriting(admitted, clock);
-    return new Admitted(this, batch, added, admitted);
+    return new Admitted(this, batch, added, admitted, null);
   }
 
-  /// Leaves out the values that the history has already, as points or in summaries.
-  Admitted withoutRepeats(Admitted all) throws SQLException {
+  /// Leaves out the values that the history has already, as points or in summaries. A database
+  /// merges repeated points instead.
+  Admitted withoutRepeats(Admitted all, Sink.Rejections rejections) throws SQLException {
+    if (retention.wanted().isDatabase()) {
+      return merged(all, rejections);
+    }
     List<Row> rows =
         new DuplicatePointFilter(columns, retention.wanted().repeatsValues())
             .without(all.rows, database, measurement);
-    rows = Quarters.uncovered(database, measurement, columns, rows);
-    return new Admitted(this, all.batch, all.added, rows);
+    rows = Quarters.uncovered(database, measurement, columns, rows, () -> {});
+    return new Admitted(this, all.batch, all.added, rows, null);
+  }
+
+  private Admitted merged(Admitted all, Sink.Rejections rejections) throws SQLException {
+    List<Row> rows =
+        Quarters.uncovered(
+            database,
+            measurement,
+            columns,
+            all.rows,
+            () ->
+                rejections.add(
+                    1,
+                    "A point was skipped, wholly or in part, because only a summary remains for its time"));
+    PointMerge merge = PointMerge.ofLateRows(database, measurement, rows);
+    if (merge == null) {
+      rejections.add(
+          rows.size(), "Too many stored points have the same series and time; delete that range");
+    }
+    return all.with(merge);
   }
 
   /// Stores points and offsets. Call it in a transaction.
   static void store(Database database, List<Admitted> all) throws SQLException {
+    for (Admitted one : all) {
+      if (one.replaced != null) {
+        one.replaced.delete();
+      }
+    }
     for (var group :
         all.stream()
             .collect(Collectors.groupingBy(one -> one.writer.measurement.tables))
@@ -182,7 +222,7 @@ final class MeasurementWriter {
       List<StoredSeries> added,
       List<Row> rows) {
     String key = Series.key(point.tags());
-    StoredSeries known = measurement.series.get(key);
+    StoredSeries known = measurement.find(key);
     if (known == null && room.series <= 0) {
       return "The history has too many series to add another (telemetry.history.series)";
     }
@@ -211,7 +251,7 @@ final class MeasurementWriter {
       heapBytes += grown;
       room.heapBytes -= grown;
       if (known == null) {
-        measurement.series.put(key, series);
+        measurement.add(series);
         added.add(series);
         lastSeries++;
         room.series--;
@@ -237,23 +277,36 @@ final class MeasurementWriter {
   }
 
   private void appendPoints(DuckDBAppender to, List<Row> rows) throws SQLException {
-    List<Column> fields = measurement.fields();
-    Point.@Nullable Field[] bySlot = new Point.Field[Columns.FIELDS_MAX + Columns.TAGS_MAX];
+    Tables tables = measurement.tables;
+    List<Column> fields =
+        measurement.fields().stream().filter(field -> !tables.isMapped(field)).toList();
     int slots = 1 + fields.stream().mapToInt(Column::slot).max().orElse(0);
+    // A shared table also has the slots of other measurements.
+    Point.@Nullable Field[] bySlot =
+        new Point.Field[Math.max(slots, Columns.FIELDS_MAX + Columns.TAGS_MAX)];
+    var maps = new FieldMaps();
     for (Row row : rows) {
       for (Point.Field field : row.point.fields()) {
         Column column = columns.of(field);
-        if (column != null && row.series.has(column)) {
+        if (column == null || !row.series.has(column)) {
+          continue;
+        }
+        if (tables.isMapped(column)) {
+          maps.put(column, field, columns.isInteger(column));
+        } else {
           bySlot[column.slot()] = field;
         }
       }
       to.beginRow().appendEpochNanos(row.point.timeNanos()).append(row.series.id).append(chunk);
-      if (measurement.tables.isShared) {
-        measurement.tables.appendShared(to, measurement.id, bySlot);
+      if (tables.isShared) {
+        tables.appendShared(to, measurement.id, bySlot);
       } else {
         for (Column column : fields) {
           Tables.append(to, bySlot[column.slot()], columns.isInteger(column));
         }
+      }
+      if (tables.hasMaps()) {
+        maps.appendTo(to);
       }
       to.endRow();
       Arrays.fill(bySlot, 0, slots, null);
@@ -318,7 +371,7 @@ final class MeasurementWriter {
   }
 
   void forget(List<StoredSeries> ended) throws SQLException {
-    ended.forEach(series -> measurement.series.remove(series.key()));
+    ended.forEach(measurement::remove);
     columns.narrow();
     countHeap();
   }

@@ -2,6 +2,7 @@ package io.relais.plugins.history;
 
 import io.relais.telemetry.history.Column;
 import java.sql.SQLException;
+import java.util.List;
 
 /// The summaries of version 1.1.0: one for each minute of each full chunk of points. They take the
 /// place of the [SummaryCache] until the upgrade of a cluster is finalized, so that a node can
@@ -28,7 +29,7 @@ WHERE v IS NOT NULL GROUP BY series, epoch_ns(time) // 60000000000 ORDER BY 2, 3
                   column.slot(),
                   measurement.andOwner(),
                   Columns.sql(column),
-                  measurement.points()),
+                  measurement.points(List.of(column))),
           chunk);
     }
   }

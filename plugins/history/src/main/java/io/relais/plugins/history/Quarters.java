@@ -24,18 +24,17 @@ final class Quarters {
   static void add(Database database, StoredMeasurement measurement, TimeRange range)
       throws SQLException {
     measurement.onQuartersAdded();
-    for (Column column : measurement.columns(Column.Kind.NUMBER)) {
+    for (String numbers : measurement.numbers(range)) {
       String uncovered =
 """
 (FROM (SELECT *, %1$s AS quarter FROM %2$s) p
-ANTI JOIN (SELECT series, since, time, %1$s AS quarter FROM %3$s WHERE slot = %4$s AND %5$s) q
-  ON q.series = p.series AND q.quarter = p.quarter AND p.time BETWEEN q.since AND q.time)
+ANTI JOIN (SELECT slot, series, since, time, %1$s AS quarter FROM %3$s WHERE %4$s) q
+  ON q.slot = p.slot AND q.series = p.series AND q.quarter = p.quarter AND p.time BETWEEN q.since AND q.time)
 """
               .formatted(
                   QUARTER,
-                  measurement.values(column, range),
+                  numbers,
                   measurement.quarters(),
-                  column.slot(),
                   new TimeRange(range.from(), TimeRange.ceil(range.below(), TimeRange.QUARTER))
                       .sql());
       database.run(
@@ -45,7 +44,7 @@ ANTI JOIN (SELECT series, since, time, %1$s AS quarter FROM %3$s WHERE slot = %4
                   measurement.tables.hasOldFormat
                       ? " EXCLUDE (" + String.join(", ", Summaries.NEW_COLUMNS) + ")"
                       : "",
-                  Summaries.of(measurement, column.slot(), uncovered, TimeRange.QUARTER)));
+                  Summaries.of(measurement, uncovered, TimeRange.QUARTER)));
     }
   }
 
@@ -85,8 +84,14 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
   }
 
   /// Leaves out the values that [#add] would. Until then, they would count beside their summaries.
+  ///
+  /// @param onReduced runs for each row that loses a value
   static List<Row> uncovered(
-      Database database, StoredMeasurement measurement, Columns columns, List<Row> rows)
+      Database database,
+      StoredMeasurement measurement,
+      Columns columns,
+      List<Row> rows,
+      Runnable onReduced)
       throws SQLException {
     if (rows.stream().noneMatch(Row::isLate)) {
       return rows;
@@ -117,6 +122,9 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
               return column == null || field.text() != null || slots.get(column.slot());
             });
       }
+      if (fields.size() < row.point().fields().size()) {
+        onReduced.run();
+      }
       if (!fields.isEmpty()) {
         uncovered.add(row.with(fields));
       }
@@ -130,7 +138,7 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
     Map<Integer, Moment> moments = new HashMap<>();
     for (int i = 0; i < points.size(); i++) {
       Point point = points.get(i);
-      StoredSeries series = measurement.series.get(Series.key(point.tags()));
+      StoredSeries series = measurement.find(Series.key(point.tags()));
       if (series != null) {
         moments.put(i, new Moment(series.id, point.timeNanos()));
       }

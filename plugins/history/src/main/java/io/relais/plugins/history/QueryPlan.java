@@ -115,7 +115,7 @@ final class QueryPlan {
     List<StoredSeries> chosen = matching().toList();
     String series = query.tags().tags().isEmpty() ? "true" : StoredMeasurement.isOneOf(chosen);
     if (query.field() == null) {
-      return measurement.select(measurement.columns(), measurement.points())
+      return measurement.select(measurement.columns(), measurement.points(measurement.fields()))
           + " WHERE "
           + series
           + " AND "
@@ -194,7 +194,12 @@ final class QueryPlan {
 
   private String points(String series, TimeRange within) {
     return "%s WHERE %s AND (%s IS NOT NULL OR %s IS NOT NULL) AND %s"
-        .formatted(measurement.points(), series, numbers(), texts(), within.sql());
+        .formatted(
+            measurement.points(Stream.of(number, text).filter(Objects::nonNull).toList()),
+            series,
+            numbers(),
+            texts(),
+            within.sql());
   }
 
   /// A table with a count `n`, a number `v` and a text `s` for each point and lasting summary.

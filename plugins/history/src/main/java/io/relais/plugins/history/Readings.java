@@ -172,7 +172,7 @@ final class Readings {
             scan ->
                 select(
                     value + "::DOUBLE AS v",
-                    measurement.points(),
+                    measurement.points(List.of(column)),
                     String.join(" AND ", value + " IS NOT NULL", series, scan)))
         .collect(
             Collectors.joining(

@@ -23,7 +23,7 @@ final class Retention {
     this.database = database;
     measurement = row.getInt("id");
     long points = row.getLong("retention_millis");
-    wanted = new RetentionPolicy(points, Math.max(points, row.getLong("millis")), false);
+    wanted = new RetentionPolicy(points, Math.max(points, row.getLong("millis")), false, false);
     if (row.getObject("until_millis") != null) {
       hold =
           new Hold(
@@ -45,7 +45,8 @@ final class Retention {
         : new RetentionPolicy(
             Math.max(wanted.pointMillis(), hold.pointMillis),
             Math.max(wanted.summaryMillis(), hold.summaryMillis),
-            wanted.repeatsValues());
+            wanted.repeatsValues(),
+            wanted.isDatabase());
   }
 
   /// When the wanted retention begins to apply; null: it applies already.

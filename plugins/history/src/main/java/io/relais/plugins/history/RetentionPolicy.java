@@ -4,7 +4,8 @@ package io.relais.plugins.history;
 ///
 /// @param summaryMillis how long summaries stay, which is at least as long as the points
 /// @param repeatsValues see [DuplicatePointFilter]
-record RetentionPolicy(long pointMillis, long summaryMillis, boolean repeatsValues) {
+record RetentionPolicy(
+    long pointMillis, long summaryMillis, boolean repeatsValues, boolean isDatabase) {
   boolean isShorterThan(RetentionPolicy other) {
     return pointMillis < other.pointMillis || summaryMillis < other.summaryMillis;
   }

@@ -9,10 +9,12 @@ import io.relais.telemetry.history.Scan;
 import io.relais.telemetry.history.Series;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -34,10 +36,11 @@ final class ScanSql {
 
   private final Map<Integer, Member> members = new LinkedHashMap<>(); // by the ID of the series
   private final List<String> parameters = new ArrayList<>();
+  private final Set<Column> filteredFields = new HashSet<>();
 
   ScanSql(Scan scan) {
     this.scan = scan;
-    measurement = (StoredMeasurement) scan.measurement();
+    measurement = DatabaseMeasurement.stored(scan.measurement());
     for (int group = 0; group < scan.groups().size(); group++) {
       for (Series series : scan.groups().get(group)) {
         var stored = (StoredSeries) series;
@@ -58,16 +61,23 @@ final class ScanSql {
 
   /// A table of the selected points that have a value in at least one of the fields.
   String points(List<Column> fields) {
+    return points(fields, List.of());
+  }
+
+  /// @param others further fields that the table has
+  String points(List<Column> fields, List<Column> others) {
     PointFilter filter = scan.filter();
+    String condition = filter == null ? "" : " AND " + condition(filter);
     return "(FROM %s WHERE %s AND %s AND (%s)%s)"
         .formatted(
-            measurement.points(),
+            measurement.points(
+                Stream.of(fields, others, filteredFields).flatMap(Collection::stream).toList()),
             inRange(),
             inSeries(),
             fields.stream()
                 .map(field -> Columns.sql(field) + " IS NOT NULL")
                 .collect(joining(" OR ")),
-            filter == null ? "" : " AND " + condition(filter));
+            condition);
   }
 
   /// A table of the selected summaries whose points have expired.
@@ -165,7 +175,10 @@ final class ScanSql {
 
   private String operand(PointFilter.Operand operand) {
     return switch (operand) {
-      case PointFilter.Field field -> Columns.sql(field.column());
+      case PointFilter.Field field -> {
+        filteredFields.add(field.column());
+        yield Columns.sql(field.column());
+      }
       case PointFilter.Constant(Long integer) -> "'" + integer + "'::BIGINT";
       case PointFilter.Constant(Double number) -> "'" + number + "'::DOUBLE";
       case PointFilter.Constant(Object string) -> {

@@ -1,6 +1,7 @@
 package io.relais.plugins.history;
 
 import java.sql.SQLException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The oldest part of a time range, small enough for one short transaction.
@@ -22,23 +23,23 @@ record Slice(TimeRange range, long firstMillis, long points) {
     long first =
         database.number(
             "SELECT epoch_ns(time) // 1000000 FROM %s WHERE %s ORDER BY time LIMIT 1"
-                .formatted(measurement.points(), of.sql()),
+                .formatted(measurement.points(List.of()), of.sql()),
             -1);
     if (first < 0) {
       return null;
     }
-    long pointsMax = valuesMax / Math.max(1, measurement.fields().size());
     long length = TimeRange.MINUTE;
     boolean hasShrunk = false;
     while (true) {
       var range = new TimeRange(of.from(), Math.min(of.below(), end(first, length)));
       long points = measurement.count(database, range.sql());
+      long values = measurement.countValues(database, range, points);
       long covered = range.below() - first;
-      if (points > pointsMax && covered > SHORTEST_MILLIS) {
-        length = Math.max(SHORTEST_MILLIS, (long) (0.8 * covered * pointsMax / points));
+      if (values > valuesMax && covered > SHORTEST_MILLIS) {
+        length = Math.max(SHORTEST_MILLIS, (long) (0.8 * covered * valuesMax / values));
         hasShrunk = true;
-      } else if (!hasShrunk && points < pointsMax / 3 && range.below() < of.below()) {
-        length *= Math.clamp(pointsMax * 3 / 4 / points, 2, 100);
+      } else if (!hasShrunk && values < valuesMax / 3 && range.below() < of.below()) {
+        length *= Math.clamp(valuesMax * 3 / 4 / values, 2, 100);
       } else {
         return new Slice(range, first, points);
       }

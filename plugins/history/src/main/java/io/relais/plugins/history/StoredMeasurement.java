@@ -1,5 +1,7 @@
 package io.relais.plugins.history;
 
+import static java.util.stream.Collectors.joining;
+
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Series;
@@ -11,8 +13,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -27,18 +31,25 @@ public final class StoredMeasurement implements Measurement {
 
   final int id;
   final Tables tables;
+
+  /// Changed only by [#add] and [#remove].
   final NavigableMap<String, StoredSeries> series = new ConcurrentSkipListMap<>();
+
+  /// Keys share long prefixes, which makes a search in the sorted map slow.
+  private final Map<String, StoredSeries> seriesByKey = new ConcurrentHashMap<>();
+
   private final String name;
   private volatile List<Column> columns = List.of();
 
   private volatile Set<Column> integers = Set.of();
-  private volatile String points;
+  private volatile Set<Column> booleans = Set.of();
+  private volatile Map<String, Column> numbers = Map.of();
+  private volatile Map<String, Column> texts = Map.of();
   private final AtomicReference<@Nullable Boolean> hasQuarters =
       new AtomicReference<>(); // null: unknown
 
   StoredMeasurement(int id, String name, Tables tables) {
     this.tables = tables;
-    points = tables.points();
     this.id = id;
     this.name = name;
   }
@@ -58,6 +69,20 @@ public final class StoredMeasurement implements Measurement {
     return columns.stream().filter(one -> one.kind() == kind).toList();
   }
 
+  @Nullable StoredSeries find(String key) {
+    return seriesByKey.get(key);
+  }
+
+  void add(StoredSeries added) {
+    series.put(added.key(), added);
+    seriesByKey.put(added.key(), added);
+  }
+
+  void remove(StoredSeries ended) {
+    series.remove(ended.key());
+    seriesByKey.remove(ended.key());
+  }
+
   List<Column> columns() {
     return columns;
   }
@@ -67,14 +92,35 @@ public final class StoredMeasurement implements Measurement {
     return columns.stream().filter(one -> one.kind() != Column.Kind.TAG).toList();
   }
 
+  /// @param kind of a field
   @Nullable Column column(Column.Kind kind, String field) {
-    return columns(kind).stream().filter(one -> one.name().equals(field)).findFirst().orElse(null);
+    return (kind == Column.Kind.NUMBER ? numbers : texts).get(field);
   }
 
-  void setColumns(List<Column> all, Predicate<Column> isInteger) {
-    points = points(all, isInteger);
+  private static Map<String, Column> byName(List<Column> all, Column.Kind kind) {
+    return all.stream()
+        .filter(one -> one.kind() == kind)
+        .collect(Collectors.toMap(Column::name, one -> one));
+  }
+
+  /// How many columns count in the [CardinalityBudget].
+  int budgetedColumns() {
+    if (tables.isShared) {
+      return 0;
+    }
+    return tables.hasMaps() ? tables.fieldColumns() : columns.size();
+  }
+
+  void setColumns(List<Column> all, Predicate<Column> isInteger, Predicate<Column> isBoolean) {
+    booleans = all.stream().filter(isBoolean).collect(Collectors.toUnmodifiableSet());
+    numbers = byName(all, Column.Kind.NUMBER);
+    texts = byName(all, Column.Kind.TEXT);
     integers = all.stream().filter(isInteger).collect(Collectors.toUnmodifiableSet());
     columns = List.copyOf(all);
+  }
+
+  boolean hasOnlyBooleans(Column field) {
+    return booleans.contains(field);
   }
 
   ValueType typeOf(Column field) {
@@ -84,38 +130,71 @@ public final class StoredMeasurement implements Measurement {
     return integers.contains(field) ? ValueType.INTEGER : ValueType.FLOAT;
   }
 
-  /// Its points, to read from. The columns are `time`, `series`, `chunk` and those of
-  /// [Columns#sql].
-  String points() {
-    return points;
+  /// Its points, to read from. The columns are `time`, `series`, `chunk`, and [Columns#sql] of at
+  /// least these fields.
+  String points(Collection<Column> fields) {
+    return points(fields, integers::contains);
   }
 
-  String points(List<Column> all, Predicate<Column> isInteger) {
-    return own(
-        tables.points(),
-        all.stream()
-            .filter(one -> one.kind() != Column.Kind.TAG)
-            .map(one -> ", " + tables.column(one, isInteger.test(one)) + " AS " + Columns.sql(one))
-            .collect(Collectors.joining("", "time, series, chunk", "")));
+  String points(Collection<Column> fields, Predicate<Column> isInteger) {
+    if (!tables.isShared && !tables.hasMaps()) {
+      return tables.points();
+    }
+    return fields.stream()
+        .filter(one -> one.kind() != Column.Kind.TAG)
+        .distinct()
+        .map(one -> ", " + tables.column(one, isInteger.test(one)) + " AS " + Columns.sql(one))
+        .collect(
+            joining(
+                "",
+                "(SELECT time, series, chunk",
+                " FROM %s WHERE %s)".formatted(tables.points(), isOwn())));
   }
 
-  /// A table with the columns `series`, `time` and `v` for the values of a number field.
-  String values(Column field, TimeRange range) {
-    return "(SELECT series, time, %1$s::DOUBLE AS v FROM %2$s WHERE %3$s AND %1$s IS NOT NULL)"
-        .formatted(Columns.sql(field), points, range.sql());
+  /// Tables with the columns `slot`, `series`, `time` and `v`, which together have all numbers in a
+  /// range. If there are [FieldMaps], the last table is theirs.
+  List<String> numbers(TimeRange range) {
+    List<String> found = new ArrayList<>();
+    for (Column field : columns(Column.Kind.NUMBER)) {
+      if (!tables.isMapped(field)) {
+        found.add(
+            "(SELECT %1$s AS slot, series, time, %2$s::DOUBLE AS v FROM %3$s WHERE %4$s AND %2$s IS NOT NULL)"
+                .formatted(field.slot(), Columns.sql(field), points(List.of(field)), range.sql()));
+      }
+    }
+    if (tables.hasMaps()) {
+      found.add(
+          "(SELECT series, time, %s FROM %s WHERE %s)"
+              .formatted(FieldMaps.entries(FieldMaps.NUMBERS), tables.points(), range.sql()));
+    }
+    return found;
   }
 
-  /// The number of points that meet a condition.
+  /// The number of points that meet a condition on the table of points.
   long count(Database database, String condition) throws SQLException {
-    return database.number("SELECT count(*) FROM " + points + " WHERE " + condition, 0);
+    return database.number(
+        "SELECT count(*) FROM %s WHERE %s AND %s".formatted(tables.points(), isOwn(), condition),
+        0);
+  }
+
+  /// About how many values the points in a range have, for the size of a [Slice].
+  long countValues(Database database, TimeRange range, long points) throws SQLException {
+    if (!tables.hasMaps()) {
+      return points * Math.max(1, fields().size());
+    }
+    return points * Math.max(1, tables.fieldColumns())
+        + database.number(
+            "SELECT sum(cardinality(%s))::BIGINT FROM %s WHERE %s"
+                .formatted(FieldMaps.NUMBERS, tables.points(), range.sql()),
+            0);
   }
 
   String cache() {
-    return own(tables.cache(), "*");
+    return own(tables.cache());
   }
 
   String quarters() {
-    return own(tables.quarters(), "*");
+    return own(tables.quarters());
   }
 
   /// Spares most queries a statement, because few measurements have [Quarters].
@@ -132,10 +211,8 @@ public final class StoredMeasurement implements Measurement {
     hasQuarters.set(true);
   }
 
-  private String own(String table, String list) {
-    return tables.isShared
-        ? "(SELECT %s FROM %s WHERE owner = %s)".formatted(list, table, id)
-        : table;
+  private String own(String table) {
+    return tables.isShared ? "(SELECT * FROM %s WHERE owner = %s)".formatted(table, id) : table;
   }
 
   /// Ends the values of a new summary.

@@ -1,15 +1,20 @@
 package io.relais.plugins.history;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
 import io.relais.plugins.history.MeasurementWriter.Row;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
-import java.sql.ResultSet;
+import io.relais.telemetry.history.ValueType;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The points that a measurement has stored at some moments.
 final class StoredPoints {
@@ -42,13 +47,20 @@ final class StoredPoints {
   ///
   /// @return false if there are more
   boolean read(BiConsumer<Moment, List<Point.Field>> reader) throws SQLException {
+    Tables tables = measurement.tables;
     List<Column> fields = measurement.fields();
+    List<Column> inColumns = fields.stream().filter(field -> !tables.isMapped(field)).toList();
+    Map<Integer, Column> bySlot =
+        fields.stream().collect(Collectors.toMap(Column::slot, field -> field));
     int limit = ALWAYS_READ + (PER_MOMENT_MAX + fields.size()) * times.size();
     return database.read(
-        "SELECT series, epoch_ns(time), %s FROM %s SEMI JOIN %s ON series = s AND time = t WHERE %s LIMIT %s"
+        "SELECT series, epoch_ns(time)%s%s FROM %s SEMI JOIN %s ON series = s AND time = t WHERE %s LIMIT %s"
             .formatted(
-                fields.stream().map(Columns::sql).collect(Collectors.joining(", ")),
-                measurement.points(),
+                inColumns.stream()
+                    .map(field -> ", " + tables.column(field, isInteger(field)))
+                    .collect(joining()),
+                tables.hasMaps() ? ", " + FieldMaps.NAMES : "",
+                tables.points(),
                 MOMENTS,
                 range(),
                 limit + 1),
@@ -57,7 +69,15 @@ final class StoredPoints {
             if (count == limit) {
               return false;
             }
-            reader.accept(new Moment(rows.getInt(1), rows.getLong(2)), values(rows, fields));
+            List<Point.Field> values = new ArrayList<>();
+            for (int i = 0; i < inColumns.size(); i++) {
+              add(values, inColumns.get(i), rows.getObject(i + 3));
+            }
+            if (tables.hasMaps()) {
+              FieldMaps.read(rows, inColumns.size() + 3)
+                  .forEach((slot, value) -> add(values, requireNonNull(bySlot.get(slot)), value));
+            }
+            reader.accept(new Moment(rows.getInt(1), rows.getLong(2)), values);
           }
           return true;
         },
@@ -65,31 +85,37 @@ final class StoredPoints {
         times.toString());
   }
 
-  private static List<Point.Field> values(ResultSet row, List<Column> fields) throws SQLException {
-    List<Point.Field> values = new ArrayList<>();
-    for (int i = 0; i < fields.size(); i++) {
-      String name = fields.get(i).name();
-      switch (row.getObject(i + 3)) {
-        case null -> {}
-        case Long integer -> values.add(Point.Field.ofInteger(name, integer));
-        case Double number -> values.add(Point.Field.of(name, number));
-        case Object text -> values.add(Point.Field.of(name, text.toString()));
-      }
+  private boolean isInteger(Column field) {
+    return measurement.typeOf(field) == ValueType.INTEGER;
+  }
+
+  private void add(List<Point.Field> values, Column field, @Nullable Object value) {
+    if (value instanceof Number number) {
+      values.add(
+          isInteger(field)
+              ? Point.Field.ofInteger(field.name(), number.longValue())
+              : Point.Field.of(field.name(), number.doubleValue()));
+    } else if (value != null) {
+      values.add(Point.Field.of(field.name(), value.toString()));
     }
-    return values;
   }
 
   void delete() throws SQLException {
     database.run(
-        "DELETE FROM %s USING %s WHERE %s AND series = s AND time = t AND %s"
-            .formatted(measurement.tables.points(), MOMENTS, measurement.isOwn(), range()),
+        "DELETE FROM %s USING %s WHERE series = s AND time = t AND %s"
+            .formatted(measurement.tables.points(), MOMENTS, range()),
         series.toString(),
         times.toString());
   }
 
-  /// Lets the database skip most of the table.
+  /// Selects the rows of the measurement, and lets the database skip most of the table.
   private String range() {
-    return "time BETWEEN make_timestamp_ns(%s) AND make_timestamp_ns(%s)"
-        .formatted(Collections.min(times), Collections.max(times));
+    return "%s AND time BETWEEN make_timestamp_ns(%s) AND make_timestamp_ns(%s) AND series BETWEEN %s AND %s"
+        .formatted(
+            measurement.isOwn(),
+            Collections.min(times),
+            Collections.max(times),
+            Collections.min(series),
+            Collections.max(series));
   }
 }

@@ -51,6 +51,11 @@ public final class StoredSeries implements Series {
     return Arrays.stream(latest).filter(Objects::nonNull).toList();
   }
 
+  @Nullable Value latest(Column column) {
+    @Nullable Value[] all = latest;
+    return column.slot() < all.length ? all[column.slot()] : null;
+  }
+
   boolean has(@Nullable Column column) {
     @Nullable Value[] all = latest;
     return column != null && column.slot() < all.length && all[column.slot()] != null;
@@ -78,7 +83,7 @@ public final class StoredSeries implements Series {
     if (before == null || before.timeNanos() <= timeNanos || before.timeNanos() > futureNanos) {
       all[slot] = new Value(column, timeNanos, number, text == null ? null : beginning(text));
     }
-    return before == null ? 4 * added + heapBytes(column) : 0;
+    return before == null ? 4 * added + heapBytes(column.kind()) : 0;
   }
 
   private static String beginning(String text) {
@@ -90,8 +95,7 @@ public final class StoredSeries implements Series {
   }
 
   boolean hasLatestIn(Column column, TimeRange range) {
-    @Nullable Value[] all = latest;
-    Value value = column.slot() < all.length ? all[column.slot()] : null;
+    Value value = latest(column);
     return value != null && range.containsNanos(value.timeNanos());
   }
 
@@ -104,10 +108,11 @@ public final class StoredSeries implements Series {
     return 130
         + 2L * key.length()
         + 4L * latest.length
-        + values().stream().mapToLong(value -> heapBytes(value.column())).sum();
+        + values().stream().mapToLong(value -> heapBytes(value.column().kind())).sum();
   }
 
-  private static int heapBytes(Column column) {
-    return column.kind() == Column.Kind.TEXT ? 80 + 2 * TEXT_CHARS_MAX : 40;
+  /// Of one latest value.
+  static int heapBytes(Column.Kind kind) {
+    return kind == Column.Kind.TEXT ? 80 + 2 * TEXT_CHARS_MAX : 40;
   }
 }

@@ -38,14 +38,14 @@ final class Summaries {
         .formatted(isDip(secondBefore, before, value), secondBefore, before);
   }
 
-  /// A statement with a summary for each series and bucket, sorted so that a query for one series
-  /// can skip most of them. Its columns have the names of those in the tables.
+  /// A statement with a summary for each slot, series and bucket, sorted so that a query for one
+  /// series can skip most of them. Its columns have the names of those in the tables.
   ///
-  /// @param values a table with the columns `series`, `time` and `v`
-  static String of(StoredMeasurement measurement, int slot, String values, long bucketMillis) {
+  /// @param values a table with the columns `slot`, `series`, `time` and `v`
+  static String of(StoredMeasurement measurement, String values, long bucketMillis) {
     return
 """
-SELECT %d AS slot, series, max(t) AS time, count(*) AS n, sum(v) AS total, min(v) AS low, max(v) AS high, min(t) AS since,
+SELECT slot, series, max(t) AS time, count(*) AS n, sum(v) AS total, min(v) AS low, max(v) AS high, min(t) AS since,
   max(CASE WHEN earlier IS NULL THEN v END) AS oldest, max(CASE WHEN earlier IS NULL THEN later END) AS second_oldest,
   max(CASE WHEN later IS NULL THEN v END) AS newest, max(CASE WHEN later IS NULL THEN earlier END) AS second_newest,
   sum(CASE WHEN %s THEN 0 ELSE %s END) AS increase,
@@ -53,12 +53,11 @@ SELECT %d AS slot, series, max(t) AS time, count(*) AS n, sum(v) AS total, min(v
 FROM (
   SELECT *, lag(v) OVER w AS earlier, lag(v, 2) OVER w AS second_earlier, lead(v) OVER w AS later,
     lag(epoch_ns(t)) OVER w AS earlier_nanos
-  FROM (SELECT series, time AS t, epoch_ns(time) // %d AS bucket, v FROM %s)
-  WINDOW w AS (PARTITION BY series, bucket ORDER BY t, v))
-GROUP BY series, bucket ORDER BY series, bucket
+  FROM (SELECT slot, series, time AS t, epoch_ns(time) // %d AS bucket, v FROM %s)
+  WINDOW w AS (PARTITION BY slot, series, bucket ORDER BY t, v))
+GROUP BY slot, series, bucket ORDER BY slot, series, bucket
 """
         .formatted(
-            slot,
             isDip("earlier", "v", "later"),
             increase(lastGoodValue("second_earlier", "earlier", "v"), "v"),
             measurement.andOwner(),

@@ -1,9 +1,13 @@
 package io.relais.plugins.history;
 
+import static java.util.stream.Collectors.joining;
+
 import io.relais.telemetry.history.Column;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import org.duckdb.DuckDBAppender;
 import org.jspecify.annotations.Nullable;
 
 /// Summarizes the points of a measurement, so that queries over long ranges are fast. The summaries
@@ -49,8 +53,11 @@ final class SummaryCache {
   /// Call this in the transaction that stores the rows.
   void onWritten(List<MeasurementWriter.Row> rows) throws SQLException {
     int spoiled = 0;
+    long previousMillis = -1;
     for (MeasurementWriter.Row row : rows) {
-      spoiled += spans.removeBucketAt(row.point().timeNanos() / 1_000_000) ? 1 : 0;
+      long millis = row.point().timeNanos() / 1_000_000;
+      spoiled += millis != previousMillis && spans.removeBucketAt(millis) ? 1 : 0;
+      previousMillis = millis;
     }
     newPoints += rows.size() + (long) spoiled * POINTS_PER_SPOILED_BUCKET;
     if (spoiled > 0) {
@@ -126,10 +133,7 @@ final class SummaryCache {
         () -> {
           measurement.delete(database, measurement.tables.cache(), range.sql());
           if (buckets.millis() > 0) {
-            insert(range, buckets.millis(), false);
-          }
-          if (buckets.withHours()) {
-            insert(range, TimeRange.HOUR, true);
+            insert(range, buckets);
           }
           if (slice == null) {
             spans.addEmpty(range);
@@ -140,31 +144,65 @@ final class SummaryCache {
         });
   }
 
-  private void insert(TimeRange range, long bucketMillis, boolean isOfHours) throws SQLException {
-    for (Column column : measurement.columns(Column.Kind.NUMBER)) {
-      database.run(
-          "INSERT INTO %s BY NAME SELECT *, %s AS is_of_hours FROM (%s)"
-              .formatted(
-                  measurement.tables.cache(),
-                  isOfHours,
-                  Summaries.of(
-                      measurement,
-                      column.slot(),
-                      measurement.values(column, range),
-                      bucketMillis)));
+  private void insert(TimeRange range, Spans.Buckets buckets) throws SQLException {
+    for (String numbers : measurement.numbers(range)) {
+      database.read(
+          "SELECT slot, series, epoch_ns(time), v FROM " + numbers + " ORDER BY 1, 2, 3, 4",
+          values -> {
+            summarize(values, buckets);
+            return true;
+          });
+    }
+  }
+
+  private void summarize(ResultSet values, Spans.Buckets buckets) throws SQLException {
+    try (DuckDBAppender rows = measurement.tables.cacheAppender(database)) {
+      var shortest = new SummaryBuilder(rows, measurement, buckets.millis(), false);
+      var hours = new SummaryBuilder(rows, measurement, TimeRange.HOUR, true);
+      while (values.next()) {
+        int slot = values.getInt(1);
+        int series = values.getInt(2);
+        long nanos = values.getLong(3);
+        double value = values.getDouble(4);
+        shortest.add(slot, series, nanos, value);
+        if (buckets.withHours()) {
+          hours.add(slot, series, nanos, value);
+        }
+      }
+      shortest.finish();
+      hours.finish();
+      rows.flush();
     }
   }
 
   private Spans.Buckets buckets(Slice slice) throws SQLException {
-    String counts =
+    Tables tables = measurement.tables;
+    List<Column> inColumns =
         measurement.columns(Column.Kind.NUMBER).stream()
-            .map(column -> "count(" + Columns.sql(column) + ")")
-            .collect(Collectors.joining(", "));
+            .filter(field -> !tables.isMapped(field))
+            .toList();
+    // The number of values and the last time of each series and field.
+    List<String> curves = new ArrayList<>();
+    if (!inColumns.isEmpty()) {
+      curves.add(
+          "SELECT unnest([%s]) AS n, max(time) AS t FROM %s WHERE %s GROUP BY series"
+              .formatted(
+                  inColumns.stream()
+                      .map(column -> "count(" + Columns.sql(column) + ")")
+                      .collect(joining(", ")),
+                  measurement.points(inColumns),
+                  slice.range().sql()));
+    }
+    if (tables.hasMaps()) {
+      curves.add(
+          "SELECT count(*) AS n, max(time) AS t FROM %s GROUP BY slot, series"
+              .formatted(measurement.numbers(slice.range()).getLast()));
+    }
     record Density(long valuesPerCurve, long lastMillis) {}
     Density density =
         database.read(
-            "SELECT avg(n)::BIGINT, epoch_ns(max(t)) // 1000000 FROM (SELECT unnest([%s]) AS n, max(time) AS t FROM %s WHERE %s GROUP BY series) WHERE n > 0"
-                .formatted(counts, measurement.points(), slice.range().sql()),
+            "SELECT avg(n)::BIGINT, epoch_ns(max(t)) // 1000000 FROM (%s) WHERE n > 0"
+                .formatted(String.join(" UNION ALL ", curves)),
             row -> row.next() ? new Density(row.getLong(1), row.getLong(2)) : new Density(0, 0));
     long length = Math.max(1, density.lastMillis - slice.firstMillis());
     boolean hasWholeHour =

@@ -1,10 +1,16 @@
 package io.relais.plugins.history;
 
+import static java.util.stream.Collectors.joining;
+
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.duckdb.DuckDBAppender;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +22,15 @@ import org.jspecify.annotations.Nullable;
 /// slot has a column for each type: `n3`, `i3` and `t3`. An integer is in `n3` too, so that it can
 /// become floating point without a change.
 ///
+/// In a database, only the first [#DATABASE_COLUMNS] fields get a column. All later ones are in the
+/// [FieldMaps], which are the last columns of the table.
+///
 /// Owner: the writer of the history. Any thread may ask for names.
 final class Tables {
   static final int SHARING = 64;
+
+  /// A column is faster than a map entry, but costs time in every row that lacks the field.
+  static final int DATABASE_COLUMNS = 8;
 
   private record Slot(char type, int number) {
     static Slot of(String column) {
@@ -33,6 +45,8 @@ final class Tables {
 
   private final String suffix;
   private final List<Slot> slots = new ArrayList<>(); // in the order of a shared table
+  private final Set<Integer> slotsWithColumn = ConcurrentHashMap.newKeySet(); // if it is not shared
+  private volatile boolean hasMaps;
 
   Tables(int measurement, boolean hasOldFormat) {
     this.hasOldFormat = hasOldFormat;
@@ -76,15 +90,32 @@ final class Tables {
         }
       }
     }
-    if (isShared) {
-      database.each(
-          "DESCRIBE " + points(),
-          row -> {
-            if (row.getString(1).matches("[nit]\\d+")) {
-              slots.add(Slot.of(row.getString(1)));
-            }
-          });
-    }
+    database.each(
+        "DESCRIBE " + points(),
+        row -> {
+          String column = row.getString(1);
+          if (column.matches("[nit]\\d+")) {
+            slots.add(Slot.of(column));
+          } else if (column.matches("c\\d+")) {
+            slotsWithColumn.add(Slot.of(column).number);
+          } else if (column.equals(FieldMaps.NUMBERS)) {
+            hasMaps = true;
+          }
+        });
+  }
+
+  boolean hasMaps() {
+    return hasMaps;
+  }
+
+  /// Whether the values of a field are in the [FieldMaps].
+  boolean isMapped(Column field) {
+    return hasMaps && !slotsWithColumn.contains(field.slot());
+  }
+
+  /// How many fields have a column of their own, in a table that is not shared.
+  int fieldColumns() {
+    return slotsWithColumn.size();
   }
 
   private void create(Database database, String table, String columns) throws SQLException {
@@ -99,22 +130,35 @@ final class Tables {
     }
   }
 
-  /// The name of a field's column in the table of points.
+  /// The value of a field in the table of points. Unless the field is mapped, it is a column name.
   String column(Column field, boolean isInteger) {
+    if (isMapped(field)) {
+      return FieldMaps.value(field, isInteger);
+    }
     String type = field.kind() == Column.Kind.TEXT ? "t" : isInteger ? "i" : "n";
     return (isShared ? type : "c") + field.slot();
   }
 
-  void add(Database database, Column field, boolean isInteger) throws SQLException {
+  void add(Database database, Column field, boolean isInteger, boolean isOfDatabase)
+      throws SQLException {
+    if (isOfDatabase && !isShared && !hasMaps && fieldColumns() >= DATABASE_COLUMNS) {
+      FieldMaps.addTo(database, points());
+      hasMaps = true;
+    }
+    if (hasMaps) {
+      return;
+    }
     String column = column(field, isInteger);
     if (isShared) {
       if (isInteger) {
-        add(database, field, false);
+        add(database, field, false, isOfDatabase);
       }
       if (slots.contains(Slot.of(column))) {
         return;
       }
       slots.add(Slot.of(column));
+    } else {
+      slotsWithColumn.add(field.slot());
     }
     database.run(
         "ALTER TABLE %s ADD COLUMN %s %s"
@@ -125,20 +169,43 @@ final class Tables {
   }
 
   void allowFractions(Database database, Column field) throws SQLException {
-    if (!isShared) {
+    if (!isShared && !isMapped(field)) {
       database.run("ALTER TABLE " + points() + " ALTER " + column(field, false) + " TYPE DOUBLE");
     }
   }
 
   /// For a field that has no values any more.
   void remove(Database database, Column field) throws SQLException {
-    if (!isShared) {
+    if (!isShared && !isMapped(field)) {
       database.run("ALTER TABLE " + points() + " DROP COLUMN " + column(field, false));
+      slotsWithColumn.remove(field.slot());
     }
   }
 
-  /// Assignments for an UPDATE that removes the values of a field.
-  String clear(Column field) {
+  /// A condition for the rows of the table that have at least one of the fields.
+  String hasAny(List<Column> fields) {
+    return byPlace(fields, field -> column(field, false) + " IS NOT NULL", FieldMaps::hasAny)
+        .map(condition -> " OR " + condition)
+        .collect(joining("", "(false", ")"));
+  }
+
+  /// Assignments for an UPDATE that removes the values of the fields.
+  String clear(List<Column> fields) {
+    return byPlace(fields, this::clearColumn, FieldMaps::clear).collect(joining(", "));
+  }
+
+  /// SQL for each field that has a column, and for all mapped fields together.
+  private Stream<String> byPlace(
+      List<Column> fields,
+      Function<Column, String> ofColumn,
+      Function<List<Column>, String> ofMaps) {
+    List<Column> mapped = fields.stream().filter(this::isMapped).toList();
+    return Stream.concat(
+        fields.stream().filter(field -> !isMapped(field)).map(ofColumn),
+        mapped.isEmpty() ? Stream.empty() : Stream.of(ofMaps.apply(mapped)));
+  }
+
+  private String clearColumn(Column field) {
     String column = column(field, false);
     boolean hasIntegers =
         field.kind() == Column.Kind.NUMBER && slots.contains(new Slot('i', field.slot()));
@@ -147,6 +214,11 @@ final class Tables {
 
   DuckDBAppender appender(Database database) throws SQLException {
     return database.appender("points_" + suffix);
+  }
+
+  /// For the table of the [SummaryCache].
+  DuckDBAppender cacheAppender(Database database) throws SQLException {
+    return database.appender("summaries_" + suffix);
   }
 
   /// Appends what follows the chunk in a row of a shared table.
@@ -184,22 +256,37 @@ final class Tables {
         isShared
             ? slots.stream().filter(slot -> slot.type != 'i').toList()
             : one.fields().stream()
+                .filter(field -> !isMapped(field))
                 .map(field -> new Slot(field.kind() == Column.Kind.TEXT ? 't' : 'n', field.slot()))
                 .toList();
     for (Slot slot : read) {
       String column = String.valueOf(isShared ? slot.type : 'c') + slot.number;
-      String newest =
-          slot.type == 't'
-              ? "0, arg_max(left(%s, %s), time)".formatted(column, StoredSeries.TEXT_CHARS_MAX)
-              : "arg_max(%s, time), NULL".formatted(column);
-      database.each(
-          """
-          SELECT m.id, series, %s, epoch_ns(max(time)), %s
-          FROM %s p JOIN relais.measurements m ON m.id = %s AND m.chunk = p.chunk
-          WHERE %s IS NOT NULL GROUP BY 1, 2
-          """
-              .formatted(slot.number, newest, points(), isShared ? "owner" : suffix, column),
-          reader);
+      readLatest(
+          database, "%s AS slot, %s AS v".formatted(slot.number, column), slot.type == 't', reader);
     }
+    if (hasMaps) {
+      readLatest(database, FieldMaps.entries(FieldMaps.NUMBERS), false, reader);
+      readLatest(database, FieldMaps.entries(FieldMaps.TEXTS), true, reader);
+    }
+  }
+
+  /// @param values the columns `slot` and `v`
+  private void readLatest(
+      Database database, String values, boolean isText, Database.RowReader reader)
+      throws SQLException {
+    database.each(
+        """
+        SELECT id, series, slot, epoch_ns(max(time)), %s
+        FROM (SELECT m.id, series, time, %s FROM %s p JOIN relais.measurements m ON m.id = %s AND m.chunk = p.chunk)
+        WHERE v IS NOT NULL GROUP BY 1, 2, 3
+        """
+            .formatted(
+                isText
+                    ? "0, arg_max(left(v, %s), time)".formatted(StoredSeries.TEXT_CHARS_MAX)
+                    : "arg_max(v, time), NULL",
+                values,
+                points(),
+                isShared ? "owner" : suffix),
+        reader);
   }
 }

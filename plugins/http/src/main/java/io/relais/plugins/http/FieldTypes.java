@@ -58,6 +58,9 @@ final class FieldTypes {
   }
 
   private static String natural(Field field) {
+    if (field.isBoolean()) {
+      return "boolean";
+    }
     return field.text() != null ? "string" : field.integer() != null ? "integer" : "float";
   }
 

@@ -1,6 +1,7 @@
 package io.relais.plugins.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
@@ -11,12 +12,16 @@ import io.relais.spi.toolkit.Toolkit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// field.
 final class InfluxSink implements Sink {
   private static final int REPEATS_MAX = 200;
+  private static final int MEASUREMENTS_MAX = 10_000;
+  private static final String MEASUREMENT_TAG = "_measurement"; // see Batch.isOfDatabase
 
   /// Version 3 answers only once a second, so it gets larger requests.
   private static final int BODY_BYTES_3 = 8_000_000;
@@ -76,6 +83,10 @@ final class InfluxSink implements Sink {
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     checked = false;
+    if (batch.isOfDatabase()) {
+      Bisector.writePoints(bisector, batch, this::sendByMeasurement, rejections);
+      return;
+    }
     String measurement = destination.measurement().replace("{rule}", batch.measurement());
     FieldTypes known = types.computeIfAbsent(measurement, unused -> new FieldTypes());
     String separator = destination.separator();
@@ -85,6 +96,42 @@ final class InfluxSink implements Sink {
         batch,
         part -> send(measurement, PlainNames.of(part, separator), known),
         rejections);
+  }
+
+  /// Sends the points of a database under their own measurements, which have their own field types.
+  private Bisector.Outcome sendByMeasurement(List<Point> points)
+      throws IOException, InterruptedException {
+    Map<String, List<Point>> byMeasurement = new LinkedHashMap<>();
+    for (Point point : PlainNames.of(points, destination.separator())) {
+      SortedMap<String, String> tags = new TreeMap<>(point.tags());
+      String name =
+          destination.measurement().replace("{rule}", requireNonNull(tags.remove(MEASUREMENT_TAG)));
+      byMeasurement
+          .computeIfAbsent(name, unused -> new ArrayList<>())
+          .add(new Point(point.timeNanos(), tags, point.fields()));
+    }
+    if (types.size() > MEASUREMENTS_MAX) {
+      types.clear();
+    }
+    Bisector.Stored total = Bisector.Stored.ALL;
+    for (Map.Entry<String, List<Point>> group : byMeasurement.entrySet()) {
+      FieldTypes known = types.computeIfAbsent(group.getKey(), unused -> new FieldTypes());
+      known.expect(group.getValue());
+      switch (send(group.getKey(), group.getValue(), known)) {
+        case Bisector.Stored(int rejected, String reason) -> {
+          if (rejected > 0) {
+            total = new Bisector.Stored(total.rejected() + rejected, reason);
+          }
+        }
+        case Bisector.Refused refused -> {
+          // The fault of one measurement says nothing about the others.
+          return refused.fault() == Bisector.Fault.EVERY_ITEM && byMeasurement.size() > 1
+              ? new Bisector.Refused(refused.reason(), Bisector.Fault.SOME_ITEMS)
+              : refused;
+        }
+      }
+    }
+    return total;
   }
 
   private Bisector.Outcome send(String measurement, List<Point> points, FieldTypes known)

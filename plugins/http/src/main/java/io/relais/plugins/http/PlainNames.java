@@ -35,7 +35,8 @@ final class PlainNames {
                         plain(one.name(), separator, taken),
                         one.number(),
                         one.text(),
-                        one.integer()))
+                        one.integer(),
+                        one.isBoolean()))
             .toList());
   }
 

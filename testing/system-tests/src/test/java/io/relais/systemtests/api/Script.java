@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /// Runs shell commands in which `relais` is the program, signed in to a node.
-final class Script {
+public final class Script {
   private Script() {}
 
   /// @return what they print
-  static String run(Path folder, EmbeddedRelais node, Api api, String commands) throws IOException {
+  public static String run(Path folder, EmbeddedRelais node, Api api, String commands)
+      throws IOException {
     String program =
         RelaisProcess.command(List.of()).stream().collect(Collectors.joining("' '", "'", "'"));
     Path file =

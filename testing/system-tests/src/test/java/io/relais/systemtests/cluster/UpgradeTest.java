@@ -76,6 +76,7 @@ class UpgradeTest {
           default -> REPUBLISH;
         };
     assertThat(change(cluster.api(first), newKey).body()).contains("relais ctl cluster finalize");
+    cluster.api(first).send("POST", "/query?q=CREATE+DATABASE+home", null).is(503);
     cluster.api(first).put("/api/v1/rules/old", Api.json("{'filter': 'old/+'}")).is(204);
     cluster.connect(first, "edge", how -> how).publish("spBv1.0/g/NBIRTH/e", "\u0018\u0000", 1);
     restart(first, previous);

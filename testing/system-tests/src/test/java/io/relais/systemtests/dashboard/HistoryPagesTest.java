@@ -62,6 +62,28 @@ class HistoryPagesTest {
   }
 
   @Test
+  void a_database_is_added_without_a_filter_and_its_points_have_a_chart() {
+    try (EmbeddedRelais relais = EmbeddedRelais.start();
+        Api api = Api.ready(relais);
+        Visitor visitor = Visitor.of(relais).signedIn()) {
+      Page page = visitor.turn("/rules").page();
+      visitor.button("Add database").click();
+      input(visitor, "Name").fill("home");
+      assertThat(visitor.dialog()).not().containsText("Topic filter");
+      visitor.button("Start recording").click();
+      assertThat(page.locator("main")).containsText("InfluxDB clients write to this database");
+      visitor.button("Edit").click();
+      visitor.button("Save").click();
+      assertThat(visitor.dialog()).hasCount(0);
+
+      api.post("/write?db=home", "°C,entity_id=hall value=21.5").is(204);
+      page.getByText("Open in History").click();
+
+      assertThat(page.locator(".chart-zooms .chart-key strong")).hasText("21.5");
+    }
+  }
+
+  @Test
   void devices_have_timelines_and_bars_and_can_be_compared_by_name() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);

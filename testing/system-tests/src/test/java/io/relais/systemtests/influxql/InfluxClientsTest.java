@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
+import io.relais.systemtests.clients.NodePackage;
 import io.relais.systemtests.clients.Tool;
 import io.relais.systemtests.cluster.ProcessCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/// The `influx` shell and the Python library of InfluxDB 1 read the history.
+/// The `influx` shell and the Python and Node.js libraries of InfluxDB 1 read the history, and
+/// write to databases.
 @Tag("servers")
 class InfluxClientsTest {
   private static final String POINTS =
@@ -86,7 +91,7 @@ class InfluxClientsTest {
   }
 
   @Test
-  void the_shell_cannot_write_even_as_an_administrator() {
+  void the_shell_cannot_change_a_data_rule_even_as_an_administrator() {
     String key = createKey("administrator");
 
     for (String statement :
@@ -141,18 +146,68 @@ class InfluxClientsTest {
   }
 
   @Test
-  void the_python_client_cannot_write_even_as_an_administrator() {
+  void the_python_client_cannot_change_a_data_rule_even_as_an_administrator() {
     Tool.Outcome outcome = python(createKey("administrator"), "write");
 
     assertPrinted(
         outcome,
         """
         write_points: refused
-        create_database: refused
         delete_series: refused
         drop_measurement: refused
         """);
     assertHistoryHasThePoints();
+  }
+
+  @Test
+  void the_shell_creates_a_database_inserts_and_imports(@TempDir Path folder) throws IOException {
+    String key = createKey("administrator");
+    Path export =
+        Files.writeString(
+            folder.resolve("export"),
+            "# DDL\nCREATE DATABASE home WITH NAME autogen\n# DML\n# CONTEXT-DATABASE:home\n# CONTEXT-RETENTION-POLICY:autogen\nm volts=230 5\n");
+
+    assertThat(shell(key, "", "-import", "-path", export.toString()).output())
+        .contains("Processed 1 inserts", "Failed 0 inserts");
+    Tool.Outcome outcome =
+        shell(key, "USE home\nINSERT m amps=2 5\nSELECT volts * amps FROM m", "-format", "csv");
+
+    assertPrinted(outcome, "Using database home\nname,time,volts_amps\nm,5,460\n");
+  }
+
+  @Test
+  void the_python_client_writes_like_home_assistant() {
+    assertPrinted(
+        python(createKey("administrator"), "database"),
+        """
+        empty batch: True
+        [('friendly_name_str', 'Hall'), ('on', True), ('time', '2024-01-01T00:00:00Z'), ('value', 21.5)]
+        conflict: 400
+        frame: 6000
+        """);
+  }
+
+  @Test
+  void the_node_client_of_node_red_writes_and_reads_with_its_password_in_the_url() {
+    api.put("/api/v1/rules/home", "{\"database\": true}").is(204);
+    String key =
+        api.post(
+                "/api/v1/keys",
+                Api.json(
+                    "{'name': 'node-red', 'role': 'operator', 'scopes': ['points:write', 'history:read']}"))
+            .is(201)
+            .text("key");
+    NodePackage node = NodePackage.install("node-influx");
+
+    Tool.Outcome outcome =
+        run(
+            List.of(
+                node.interpreter().toString(),
+                node.home().resolve("influx_driver.mjs").toString(),
+                port,
+                key));
+
+    assertPrinted(outcome, "relais,home\nhall 21.5 true\n");
   }
 
   private String createKey(String role) {

@@ -37,12 +37,13 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /// InfluxDB and Relais store the same points, and must give the same results for random queries.
-/// `-Drelais.queries=N` sets the number of queries, and `-Drelais.differences=N` how many
-/// differences a failure lists.
+/// They must also treat random writes to a database alike. `-Drelais.queries=N` sets the number of
+/// queries, and `-Drelais.differences=N` how many differences a failure lists.
 @Tag("servers")
 class InfluxOracleTest {
   private static final long SEED = Long.getLong("relais.seed", 1);
   private static final int QUERIES = Integer.getInteger("relais.queries", 2000);
+  private static final int WRITES = 120;
   private static final int LISTED_MAX = Integer.getInteger("relais.differences", 25);
 
   private record Difference(Request request, String description) {}
@@ -56,6 +57,15 @@ class InfluxOracleTest {
       return request.isPost()
           ? post(path, "application/x-www-form-urlencoded", form)
           : api.send("GET", path + "&" + form, null, "Authorization", authorization());
+    }
+
+    JsonNode queryHome(String query) {
+      return post(
+              "/query?db=home",
+              "application/x-www-form-urlencoded",
+              "q=" + URLEncoder.encode(query, UTF_8))
+          .is(200)
+          .content();
     }
 
     Api.Answer post(String path, String type, String body) {
@@ -92,6 +102,82 @@ class InfluxOracleTest {
 
     assertThat(differences).withFailMessage(() -> report(differences)).isEmpty();
     assertThat(hasSummaries(data)).as("the dense measurement has summaries").isTrue();
+  }
+
+  @Test
+  void random_writes_get_the_same_responses_and_leave_the_same_points(@TempDir Path directory)
+      throws Exception {
+    String[] settings = {"store=disk", "data=" + directory.resolve("relais")};
+    try (var relais = EmbeddedRelais.start(settings);
+        var influx = new InfluxProcess(Files.createDirectory(directory.resolve("influx")));
+        Endpoint expected = endpointOf(influx)) {
+      String key =
+          Api.ready(relais)
+              .post("/api/v1/keys", Api.json("{'name': 'all', 'role': 'administrator'}"))
+              .is(201)
+              .text("key");
+      var writes = new RandomWrites(SEED);
+      for (int round = 0; round < 2; round++) {
+        try (var actual = new Endpoint(Api.at(relais.api(), null), key)) {
+          assertSame(expected, actual, "CREATE DATABASE home");
+          for (int i = 0; i < WRITES / 2; i++) {
+            RandomWrites.Batch batch = writes.next();
+            String path = "/write?db=home&precision=" + batch.precision();
+            Api.Answer original = expected.post(path, "text/plain", batch.lines());
+            assertThat(
+                    actual
+                        .post(path, "text/plain", batch.lines())
+                        .is(original.status())
+                        .body()
+                        .strip())
+                .as(batch.lines())
+                .isEqualTo(original.body().strip());
+            if (i % 20 == 19) {
+              assertSamePoints(expected, actual);
+            }
+          }
+        }
+        relais.restart(settings);
+      }
+    }
+  }
+
+  private static void assertSamePoints(Endpoint expected, Endpoint actual) {
+    for (String subject : List.of("MEASUREMENTS", "SERIES", "TAG KEYS", "FIELD KEYS")) {
+      assertSame(expected, actual, "SHOW " + subject);
+    }
+    for (JsonNode row : expected.queryHome("SHOW MEASUREMENTS").findPath("values")) {
+      String from = " FROM " + row.get(0);
+      assertSame(expected, actual, "SELECT *" + from + " GROUP BY *");
+      assertSame(expected, actual, "SELECT last(*), count(*)" + from + " GROUP BY *");
+      for (String range :
+          List.of("time > 0", "time < '2024-01-01T00:07:00Z'", "time > '2024-01-01T00:07:00Z'")) {
+        assertSame(
+            expected,
+            actual,
+            "SELECT last(*)%1$s WHERE %2$s GROUP BY *; SELECT last(state)%1$s WHERE %2$s GROUP BY *"
+                .formatted(from, range));
+      }
+      assertSame(
+          expected,
+          actual,
+          "SELECT f0 * \"F 4\", f3"
+              + from
+              + " WHERE f2 = true OR \"F 3\" = 'unavailable' GROUP BY *");
+    }
+  }
+
+  private static void assertSame(Endpoint expected, Endpoint actual, String query) {
+    assertThat(
+            ResponseComparison.firstDifference(expected.queryHome(query), actual.queryHome(query)))
+        .as("%s with seed %d", query, SEED)
+        .isEmpty();
+  }
+
+  private static Endpoint endpointOf(InfluxProcess influx) {
+    var address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), URI.create(influx.url()).getPort());
+    return new Endpoint(Api.at(address, null), InfluxProcess.PASSWORD);
   }
 
   private static String[] settings(Path data) {
@@ -131,9 +217,7 @@ class InfluxOracleTest {
   private Endpoint loadInflux(InfluxProcess influx) throws IOException, InterruptedException {
     // InfluxDB applies SLIMIT and expands wildcards per shard, so all points go into one shard.
     influx.query("", "CREATE DATABASE relais WITH SHARD DURATION 5200w NAME autogen");
-    var address =
-        new InetSocketAddress(InetAddress.getLoopbackAddress(), URI.create(influx.url()).getPort());
-    var endpoint = new Endpoint(Api.at(address, null), InfluxProcess.PASSWORD);
+    Endpoint endpoint = endpointOf(influx);
     for (Measurement measurement : SamplePoints.MEASUREMENTS) {
       batches(measurement)
           .forEach(batch -> endpoint.post("/write?db=relais", "text/plain", batch).is(204));

@@ -60,7 +60,7 @@ class InfluxProtocolTest {
       anonymous.send("GET", path, null, "Authorization", "Basic ???").is(401);
       assertThat(get(path, otherKey).is(403).body()).contains("history:read");
     }
-    anonymous.get(QUERY + "&u=grafana&p=" + key).is(401);
+    anonymous.get(EXPORT + "&u=grafana&p=" + key).is(401);
     assertThat(challenges(get("/api/v1/history/measurements", key))).doesNotContain("Basic");
   }
 

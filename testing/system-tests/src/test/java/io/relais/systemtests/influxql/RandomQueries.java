@@ -82,7 +82,9 @@ final class RandomQueries {
             () ->
                 chance(12)
                     ? new Statement().show()
-                    : chance(20) ? new Statement().nested() : new Statement().select());
+                    : chance(20)
+                        ? new Statement().nested()
+                        : chance(10) ? new Statement().severalRows() : new Statement().select());
     return new Request(
         query + maybe(3, ";"),
         chance(70) ? pick("", "ms") : pick("ns", "n", "u", "s", "m", "h"),
@@ -235,6 +237,41 @@ final class RandomQueries {
               conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions),
               groups.isEmpty() ? "" : " GROUP BY " + String.join(", ", groups),
               hasBuckets ? fill() : "");
+    }
+
+    /// A statement with `distinct`, `top` or `bottom`. Among points with equal times and values,
+    /// InfluxDB chooses any. It applies `LIMIT` to the input of `top`, and ignores a descending
+    /// order within a bucket.
+    String severalRows() {
+      long length = measurement.periodNanos() * random.nextInt(10, 60);
+      String extremes = pick("top", "bottom");
+      String field = reference(field(kind -> kind == Kind.DISTINCT_FLOAT));
+      String tag = name(pick(measurement.tags()));
+      boolean isSimultaneous = measurement.timing() == Timing.SIMULTANEOUS;
+      String column =
+          switch (random.nextInt(5)) {
+            case 0 -> call("distinct", reference(field(_ -> true)));
+            case 1 -> call("count", call("distinct", reference(field(_ -> true))));
+            case 2 -> call(extremes, field + ", " + tag + ", 2");
+            case 3 -> call(extremes, field + ", 3") + ", " + tag;
+            default ->
+                call(
+                    extremes,
+                    (isSimultaneous ? field : reference(number())) + ", " + random.nextInt(1, 5));
+          };
+      List<String> groups = new ArrayList<>(chance(50) ? List.of(buckets(length)) : List.of());
+      boolean hasBuckets = !groups.isEmpty();
+      if (isSimultaneous || chance(40)) {
+        groups.add(isSimultaneous ? "*" : name(pick(measurement.tags())));
+      }
+      return "SELECT %s FROM %s%s%s%s%s"
+          .formatted(
+              column,
+              name(measurement.name()),
+              where(closedRange(change.timeNanos() - random.nextLong(length), length)),
+              groups.isEmpty() ? "" : " GROUP BY " + String.join(", ", groups),
+              hasBuckets ? fill() : "",
+              maybe(column.toLowerCase(Locale.ROOT).contains("distinct(") ? 15 : 0, " LIMIT 4"));
     }
 
     private String innerAggregate() {

@@ -97,6 +97,9 @@ class SampleWriter {
         paths.addAll(Format5Data.write(cluster.api("n1"), clients));
       }
     }
+    if (Format6Data.isSupported(cluster.api("n1"))) {
+      paths.addAll(Format6Data.write(cluster.api("n1")));
+    }
     if (sample.kind() == Kind.CLUSTER) {
       Stream.of(sample.names()).forEach(this::awaitCheckpoint);
     }

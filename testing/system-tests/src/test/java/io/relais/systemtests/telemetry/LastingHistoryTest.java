@@ -249,4 +249,31 @@ class LastingHistoryTest {
                   .isEqualTo("[['home',5000],['home',5003],['home',5009],['home',5010]]"));
     }
   }
+
+  @Test
+  @Tag("cluster")
+  void every_node_gets_the_writes_to_a_database_and_a_minority_asks_for_a_retry() {
+    String[] names = {"n1", "n2", "n3"};
+    nodes.embed();
+    nodes.create(names);
+    soon(() -> nodes.api("n1").send("POST", "/query?q=CREATE+DATABASE+meter", null).is(200));
+    nodes.api("n3").post("/write?db=meter", "m volts=1 5").is(204);
+    nodes.stop("n3");
+
+    soon(() -> nodes.api("n1").post("/write?db=meter", "m amps=2 5").is(204));
+    nodes.api("n2").post("/write?db=meter", "m volts=230 5").is(204);
+    assertThat(nodes.api("n2").get("/query?db=meter&q=SELECT+volts*amps+FROM+m").body())
+        .contains(",460]]");
+    nodes.stop("n2");
+    soon(() -> assertThat(nodes.api("n1").get("/api/v1/alarms").body()).contains("no-quorum"));
+    nodes.api("n1").post("/write?db=meter", "m volts=0 5").is(503);
+    nodes.start(List.of(nodes.members(names)), "n2", "n3");
+
+    for (String name : names) {
+      soon(
+          () ->
+              assertThat(sql(nodes.api(name), "SELECT volts::INT, amps::INT FROM meter"))
+                  .isEqualTo("[[230,2]]"));
+    }
+  }
 }

@@ -54,6 +54,7 @@ public final class CtlCommand implements Callable<Integer> {
           ConnectorCommands.Sources.class,
           ConnectorCommands.Bridges.class,
           HistoryCommands.class,
+          InfluxDbCommands.class,
           TraceCommands.class,
           ConfigurationCommands.class,
           AccessCommands.AuditLog.class,

@@ -1,5 +1,6 @@
 package io.relais.cli.ctl;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.ApiClient;
@@ -393,10 +394,13 @@ final class HistoryCommands implements Callable<Integer> {
           boolean replace,
       @Option(names = "--dry-run", description = "Only show how the file is read.") boolean dryRun,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
-      @Parameters(paramLabel = "FILE", description = "File to import, up to 256 MiB.") Path file)
+      @Parameters(
+              paramLabel = "FILE",
+              description = "File to import, up to 256 MiB unless the rule is a database.")
+          Path file)
       throws IOException {
-    if (!Files.isRegularFile(file) || Files.size(file) > 256 << 20) {
-      throw asked.wrong("'" + file + "' is not a file of up to 256 MiB");
+    if (!Files.isRegularFile(file)) {
+      throw asked.wrong("'" + file + "' is not a file");
     }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("timeColumn", column);
@@ -409,6 +413,10 @@ final class HistoryCommands implements Callable<Integer> {
     tags.tags.addAll(requireNonNullElse(named, List.of()));
     return asked.run(
         api -> {
+          if (Files.size(file) > 256 << 20 && !isDatabase(api, measurement)) {
+            throw asked.wrong(
+                "'" + file + "' is not a file of up to 256 MiB; only a database takes larger ones");
+          }
           String path = tags.addTo(ApiClient.path(PATH + "import", query));
           for (String text : requireNonNullElse(texts, List.<String>of())) {
             path = ApiClient.path(path, Map.of("text", text));
@@ -437,6 +445,13 @@ final class HistoryCommands implements Callable<Integer> {
           }
           asked.tell(result, "Imported " + ImportPreview.counts(result));
         });
+  }
+
+  private static boolean isDatabase(ApiClient api, String rule) throws IOException {
+    JsonNode rules =
+        requireNonNull(
+            api.call("GET", ApiClient.path("/api/v1/rules", Map.of("name", rule)), null));
+    return rules.at("/items/0/definition/database").asBoolean(false);
   }
 
   /// Selects values within series.

@@ -24,6 +24,11 @@ final class RuleOptions {
   @Nullable String filter;
 
   @Option(
+      names = "--database",
+      description = "Make it a database that InfluxDB clients write to. It has no filter.")
+  @Nullable Boolean database;
+
+  @Option(
       names = "--to",
       paramLabel = "SINK",
       description = "Sinks to write points to. Default: history, or none with --republish.",
@@ -152,11 +157,12 @@ final class RuleOptions {
   @Nullable Path file;
 
   JsonNode json(ApiOptions asked) throws IOException {
-    if (filter == null && file == null) {
-      throw asked.wrong("Add --filter or --file");
+    if (filter == null && database == null && file == null) {
+      throw asked.wrong("Add --filter, --database or --file");
     }
     ObjectNode rule = file == null ? Json.MAPPER.createObjectNode() : JsonFile.object(file);
     override(rule, "filter", filter);
+    override(rule, "database", database);
     override(rule, "to", to);
     override(rule, "timeField", timeField);
     override(rule, "timeUnit", timeUnit);

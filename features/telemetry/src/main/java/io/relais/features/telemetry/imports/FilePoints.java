@@ -3,9 +3,7 @@ package io.relais.features.telemetry.imports;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.api.HistoryImport;
-import io.relais.spi.Point;
 import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.rule.PlainValue;
 import io.relais.telemetry.rule.Points;
@@ -28,14 +26,10 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /// Turns a file into points. It surveys all rows first, because one alone does not tell how the
-/// file writes its times, numbers and series. What is wrong with the file causes a [QueryFailure].
+/// file writes its times, numbers and series.
 ///
 /// Owner: one import.
-final class FilePoints {
-  interface Taker {
-    void take(Point point) throws IOException, InterruptedException, Unreadable;
-  }
-
+final class FilePoints implements PointSource {
   private interface TimedRowTaker {
     void take(FileRow row, TimeColumns.Written when)
         throws IOException, InterruptedException, Unreadable;
@@ -75,10 +69,8 @@ final class FilePoints {
     time = new TimeColumns(options, rule.layout().timeZone(), findings, nowMillis);
   }
 
-  /// Reads the whole file, and says how. Call this once, before [#read].
-  ///
-  /// @param check can refuse a point
-  HistoryImport check(Taker check) throws IOException, InterruptedException {
+  @Override
+  public HistoryImport check(Taker check) throws IOException, InterruptedException {
     try {
       charset = FileText.charset(file);
       String otherTopic = surveyTopics();
@@ -93,9 +85,9 @@ final class FilePoints {
                   .formatted(otherTopic, rule.filter()));
       decide(hidden);
     } catch (ZipException | EOFException unused) {
-      throw refusal("The compressed file is damaged or truncated.");
+      throw PointSource.refusal("The compressed file is damaged or truncated.");
     } catch (Unreadable e) {
-      throw refusal(e.getMessage());
+      throw PointSource.refusal(e.getMessage());
     }
     read(
         point -> {
@@ -110,11 +102,11 @@ final class FilePoints {
       }
     }
     if (described.size() > Rule.FIELDS_MAX) {
-      throw refusal(
+      throw PointSource.refusal(
           "The file has %d fields, but a measurement can have at most 200. Export its measurements one by one, each for its own rule."
               .formatted(described.size()));
     }
-    return findings.summary(charset, time, described);
+    return findings.summary(charset, time.describe(), time.zone().getId(), described);
   }
 
   /// Finds out whether the rows are messages, unless an option says what `topic` is.
@@ -233,7 +225,8 @@ final class FilePoints {
     }
   }
 
-  void read(Taker taker) throws IOException, InterruptedException {
+  @Override
+  public void read(Taker taker) throws IOException, InterruptedException {
     time.rewind();
     eachPoint(
         (row, when) -> {
@@ -300,12 +293,8 @@ final class FilePoints {
             .read(taker);
       }
     } catch (Unreadable e) {
-      throw refusal(
+      throw PointSource.refusal(
           (text.line() > 0 ? "Line " + text.line() : "Row " + rows) + ": " + e.getMessage());
     }
-  }
-
-  private static QueryFailure refusal(String sentence) {
-    return new QueryFailure(sentence + " Nothing was imported");
   }
 }

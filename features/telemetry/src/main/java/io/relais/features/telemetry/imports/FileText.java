@@ -45,7 +45,7 @@ final class FileText extends Reader {
     at = end > 0 && buffer[0] == 0xFEFF ? 1 : 0;
   }
 
-  private static InputStream bytes(Path file) throws IOException {
+  static InputStream bytes(Path file) throws IOException {
     boolean isGzip;
     try (InputStream start = Files.newInputStream(file)) {
       isGzip = start.read() == 0x1F && start.read() == 0x8B;

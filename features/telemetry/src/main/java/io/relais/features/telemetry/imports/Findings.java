@@ -56,15 +56,15 @@ final class Findings {
     }
   }
 
-  HistoryImport summary(Charset charset, TimeColumns time, Map<String, String> fields) {
+  HistoryImport summary(Charset charset, String time, String zone, Map<String, String> fields) {
     boolean isEmpty = first.isEmpty();
     return new HistoryImport(
         times.getCount(),
         0,
         new HistoryImport.Reading(
             format + (charset.equals(UTF_8) ? "" : " in " + charset),
-            time.describe(),
-            time.zone().getId(),
+            time,
+            zone,
             isEmpty ? null : Instant.EPOCH.plusNanos(times.getMin()),
             isEmpty ? null : Instant.EPOCH.plusNanos(times.getMax()),
             series.size(),

@@ -10,6 +10,7 @@ import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Queries;
+import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.history.TagFilter;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
@@ -40,7 +41,9 @@ public final class Import {
       @Nullable ZoneId zone,
       @Nullable String timeFormat,
       @Nullable Character decimalMark,
-      boolean isRaw) {}
+      boolean isRaw) {
+    static final Options NONE = new Options(List.of(), List.of(), null, null, null, null, false);
+  }
 
   /// The stream of the rule.
   public interface Destination {
@@ -75,19 +78,23 @@ public final class Import {
   /// @throws QueryFailure if the file is wrong
   public HistoryImport run(InputStream upload, Options options, boolean isDryRun)
       throws IOException, InterruptedException {
-    try (Queries.Upload file = history.queries().receive(upload)) {
-      Measurement stored =
-          history.queries().measurements().stream()
-              .filter(one -> one.name().equalsIgnoreCase(rule.name()))
-              .findFirst()
-              .orElse(null);
+    if (rule.isDatabase() && !options.equals(Options.NONE)) {
+      throw new QueryFailure(
+          "A database imports line protocol as it is; leave out the options for tags, times and numbers");
+    }
+    Queries queries = history.queries();
+    try (Queries.Upload file =
+        rule.isDatabase() ? queries.receiveLarge(upload) : queries.receive(upload)) {
       long oldestMillis = clock.millis() - history.keptMillis(rule.name());
-      var points =
-          new FilePoints(file.file(), file.isJson(), rule, stored, options, clock.millis());
+      PointSource points = open(file, options);
       var losses = new SummaryLosses(history, rule.name(), replaces, clock.millis());
       HistoryImport checked =
           points.check(
               point -> {
+                if (point.timeNanos() < 0) {
+                  throw FileText.wrong(
+                      "Its time is before 1970, which the history cannot store. Remove it from the file.");
+                }
                 if (TimeUnit.NANOSECONDS.toMillis(point.timeNanos()) < oldestMillis) {
                   throw FileText.wrong(
                       "Its time is older than the rule's retention. Increase the rule's retention or"
@@ -104,13 +111,28 @@ public final class Import {
                 + " replaces the whole summary that covers it.");
       }
       notes.addAll(losses.notes());
+      long rejected = isDryRun ? 0 : send(points);
       return new HistoryImport(
           checked.points(),
-          isDryRun ? 0 : send(points),
+          // A database counts the skipped points as rejected, but they have their own number.
+          rule.isDatabase() ? Math.max(0, rejected - losses.skipped()) : rejected,
           withNotes(read, notes),
           losses.skipped(),
           losses.summarized());
     }
+  }
+
+  private PointSource open(Queries.Upload file, Options options) throws IOException {
+    if (rule.isDatabase()) {
+      // InfluxDB allows a field to change its type from one shard to the next.
+      return new DatabaseFile(file.file(), history.checkWrite(rule.name(), true));
+    }
+    Measurement stored =
+        history.queries().measurements().stream()
+            .filter(one -> one.name().equalsIgnoreCase(rule.name()))
+            .findFirst()
+            .orElse(null);
+    return new FilePoints(file.file(), file.isJson(), rule, stored, options, clock.millis());
   }
 
   private boolean coversSummaries(HistoryImport.Reading read) throws IOException {
@@ -137,7 +159,7 @@ public final class Import {
   }
 
   /// @return how many points the history has rejected
-  private long send(FilePoints points) throws IOException, InterruptedException {
+  private long send(PointSource points) throws IOException, InterruptedException {
     var entry = new ByteWriter(ENTRY_BYTES);
     try {
       long rejected = destination.rejectedPoints();

@@ -16,6 +16,7 @@ public final class ImportedPoints {
   private static final int NUMBER = 0;
   private static final int INTEGER = 1;
   private static final int TEXT = 2;
+  private static final int BOOLEAN = 3; // from cluster format 6 on
 
   private ImportedPoints() {}
 
@@ -27,6 +28,8 @@ public final class ImportedPoints {
       to.sized(field.name());
       if (field.text() != null) {
         to.u1(TEXT).sized(field.text());
+      } else if (field.isBoolean()) {
+        to.u1(BOOLEAN).u1((int) field.number());
       } else if (field.integer() != null) {
         to.u1(INTEGER).u8(field.integer());
       } else {
@@ -62,6 +65,7 @@ public final class ImportedPoints {
             .add(
                 switch (from.u1()) {
                   case TEXT -> Point.Field.of(name, from.string());
+                  case BOOLEAN -> Point.Field.ofBoolean(name, from.u1() != 0);
                   case INTEGER -> Point.Field.ofInteger(name, from.u8());
                   default -> Point.Field.of(name, Double.longBitsToDouble(from.u8()));
                 });

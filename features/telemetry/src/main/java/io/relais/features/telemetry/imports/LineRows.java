@@ -8,7 +8,6 @@ import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,19 +36,12 @@ final class LineRows {
 
   static void read(FileText text, FileRow.Taker taker)
       throws IOException, InterruptedException, Unreadable {
-    Map<String, String> context = new TreeMap<>();
-    String source = null;
+    var context = new ExportContext();
     for (String line = text.nextRow('='); line != null; line = text.nextRow('=')) {
-      if (line.startsWith("# CONTEXT-") && line.contains(":")) {
-        context.put(line.substring(0, line.indexOf(':')), line.substring(line.indexOf(':') + 1));
+      if (line.startsWith("#")) {
+        context.onComment(line);
       } else if (hasPoint(line.stripLeading())) {
-        String next = String.join(".", context.values());
-        if (source != null && !source.equals(next)) {
-          throw FileText.wrong(
-              "The file has both %s and %s. Export one of them, with -database and -retention."
-                  .formatted(source, next));
-        }
-        source = next;
+        context.onPoint();
         Reading point = requireNonNull(new LinePayload(line, "").read().readings()).getFirst();
         Map<String, @Nullable Object> cells = JsonRows.cells(point.values());
         cells.put("_time", point.time());

@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.stream;
 
+import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.telemetry.RuleErrors;
 import io.relais.telemetry.rule.Libraries;
 import io.relais.telemetry.rule.Rule;
@@ -13,4 +14,5 @@ record ActiveRule(
     RuleErrors errors,
     Libraries libraries,
     int payloadBytesMax,
-    Map<String, String> sinkTags) {}
+    Map<String, String> sinkTags,
+    SeriesKeyCache seriesKeys) {}

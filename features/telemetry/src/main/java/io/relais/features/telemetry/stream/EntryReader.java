@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.stream;
 
 import io.relais.features.telemetry.imports.ImportedPoints;
+import io.relais.features.telemetry.lines.WrittenLines;
 import io.relais.spi.Batch;
 import io.relais.spi.Point;
 import io.relais.spi.Sink;
@@ -46,6 +47,19 @@ final class EntryReader {
     }
     if (ImportedPoints.isIn(entry.message())) {
       return sink instanceof History ? ImportedPoints.read(entry.message()) : null;
+    }
+    if (WrittenLines.isIn(entry.message())) {
+      if (sink instanceof Republisher) {
+        return null; // the rule was a database when the entry was added
+      }
+      return sink.needsPoints()
+          ? WrittenLines.read(entry.message(), active.seriesKeys())
+          : List.of();
+    }
+    if (active.rule().isDatabase()) {
+      throw new Unreadable(
+          Unreadable.Reason.INVALID_PAYLOAD,
+          "The message was recorded before the rule became a database.");
     }
     // The republisher checks the condition itself.
     if (sink instanceof Republisher || !(sink.needsPoints() || reader.isSelective())) {

@@ -19,6 +19,8 @@ import io.relais.storage.StreamState;
 import io.relais.telemetry.Failures;
 import io.relais.telemetry.LastError;
 import io.relais.telemetry.history.History;
+import io.relais.telemetry.history.KeyedTags;
+import io.relais.telemetry.history.Series;
 import io.relais.telemetry.rule.NamedFilter;
 import io.relais.telemetry.rule.Unreadable;
 import io.relais.telemetry.sink.StreamBatch;
@@ -480,7 +482,8 @@ final class Follower implements Worker.Task {
             first.arrivalMillis(),
             last.arrivalMillis(),
             points,
-            messages);
+            messages,
+            place.active.rule().isDatabase());
     return new Prepared(
         place,
         send.limit(batch.nextOffset() - send.from()),
@@ -575,8 +578,12 @@ final class Follower implements Worker.Task {
   /// About what a point needs in memory.
   private static long bytes(Point point) {
     long bytes = 64;
-    for (Map.Entry<String, String> tag : point.tags().entrySet()) {
-      bytes += 64L + tag.getKey().length() + tag.getValue().length();
+    if (point.tags() instanceof KeyedTags tags) {
+      bytes += 64L * tags.size() + Series.key(tags).length();
+    } else {
+      for (Map.Entry<String, String> tag : point.tags().entrySet()) {
+        bytes += 64L + tag.getKey().length() + tag.getValue().length();
+      }
     }
     for (Point.Field field : point.fields()) {
       bytes += 64L + field.name().length() + (field.text() == null ? 0 : field.text().length());
@@ -628,6 +635,23 @@ final class Follower implements Worker.Task {
       ends.entrySet().removeIf(end -> storedOffset(end.getKey()) >= end.getValue());
       return ends.isEmpty() || worker.isStopped() || problem() != null;
     };
+  }
+
+  /// Lets the follower write all that a stream has now, however large its backlog is.
+  ///
+  /// @return tells when there is nothing more to wait for
+  BooleanSupplier request(StreamState stream) {
+    BooleanSupplier isWritten =
+        () -> {
+          Place place = places.get(stream.name());
+          return (place != null && place.stream == stream.id() && place.offset >= stream.next())
+              || storedOffset(stream.id()) >= stream.next();
+        };
+    if (!isWritten.getAsBoolean()) {
+      schedule.request(stream, stream.next());
+      worker.wake();
+    }
+    return () -> isWritten.getAsBoolean() || worker.isStopped() || problem() != null;
   }
 
   /// @return the highest number if the stream no longer has this follower

@@ -16,27 +16,37 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/// Adds imports and deletions to the stream of a rule. So the history of every node gets them in
-/// the same place among the messages, also that of a node that is down.
+/// Adds imports, deletions and the writes to a database to the stream of a rule. So the history of
+/// every node gets them in the same place among the messages, also that of a node that is down.
 ///
 /// Owner: the thread that has created it. Limits: about [#AHEAD_BYTES_MAX] wait for this node's
 /// history.
 final class HistoryFeed implements Import.Destination {
   private static final long AHEAD_BYTES_MAX = 16 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration OTHER_NODES_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration QUICK_POLL = Duration.ofMillis(2);
+
+  /// A query waits for the backlog of a database, so that backlog must be short.
+  private static final long WRITE_BACKLOG_BYTES_MAX = 4 << 20;
+
+  private static final int WRITE_ENTRY_BYTES_MAX = 512 << 10;
 
   private final String rule;
+  private final boolean isDatabase;
   private final Store store;
   private final Lane lane;
   private final Follower history;
   private final Clock clock;
   private long aheadBytes;
 
-  HistoryFeed(String rule, Store store, Follower history, Clock clock) {
+  HistoryFeed(String rule, boolean isDatabase, Store store, Follower history, Clock clock) {
     this.rule = rule;
+    this.isDatabase = isDatabase;
     this.store = store;
     this.history = history;
     this.clock = clock;
@@ -45,19 +55,75 @@ final class HistoryFeed implements Import.Destination {
 
   @Override
   public void add(Message entry) throws IOException, InterruptedException {
+    if (isDatabase) {
+      // The other half of the backlog stays free for writers.
+      awaitBacklog(writeBacklogBytesMax() / 2, TIMEOUT);
+    }
+    submit(entry, TIMEOUT);
+    aheadBytes += entry.payload().length;
+    if (aheadBytes > Math.min(AHEAD_BYTES_MAX, store.streams().bytesMax() / 4)) {
+      awaitHistory();
+    }
+  }
+
+  /// Adds the lines of a write as soon as the history's backlog is short enough.
+  void addWrite(Message entry, Duration backlogTimeout) throws IOException, InterruptedException {
+    awaitBacklog(writeBacklogBytesMax(), backlogTimeout);
+    submit(entry, WRITE_TIMEOUT);
+  }
+
+  private long writeBacklogBytesMax() {
+    return Math.min(WRITE_BACKLOG_BYTES_MAX, store.streams().fairShareBytes() / 2);
+  }
+
+  private void awaitBacklog(long bytesMax, Duration timeout)
+      throws IOException, InterruptedException {
+    long deadline = clock.nanos() + timeout.toNanos();
+    while (ReadSchedule.waitingBytes(stream(), position().offset()) > bytesMax) {
+      requireWorkingHistory();
+      if (clock.nanos() - deadline > 0) {
+        throw new IOException("the backlog of the history is too high");
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  /// A size at which an entry cannot push unread entries out of the backlog.
+  int entryBytesMax() {
+    return (int) Math.min(WRITE_ENTRY_BYTES_MAX, store.streams().fairShareBytes() / 4);
+  }
+
+  void requireWorkingHistory() throws IOException {
+    String problem = history.problem();
+    if (problem != null) {
+      throw new IOException("the history is paused: " + problem);
+    }
+  }
+
+  /// Makes the history write what the stream has now, and waits for that. It gives up without an
+  /// error, because the entries are safe, and a failing history has an alarm.
+  void catchUp(Duration timeout) throws InterruptedException {
+    StreamState stream = store.streams().get(rule);
+    if (stream == null) {
+      return;
+    }
+    BooleanSupplier isDone = history.request(stream);
+    long deadline = clock.nanos() + timeout.toNanos();
+    while (!isDone.getAsBoolean() && clock.nanos() - deadline < 0) {
+      Thread.sleep(QUICK_POLL);
+    }
+  }
+
+  private void submit(Message entry, Duration timeout) throws IOException, InterruptedException {
     var answer = new ArrayBlockingQueue<Outcome>(1);
     lane.submit(new Command.AddToStream(stream().id(), entry), answer::add);
     lane.flush();
-    Outcome outcome = answer.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    Outcome outcome = answer.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
     if (!new Outcome.Found(true).equals(outcome)) {
       throw new IOException(
           outcome instanceof Outcome.Refused refused
               ? refused.why()
               : "the store did not confirm it");
-    }
-    aheadBytes += entry.payload().length;
-    if (aheadBytes > Math.min(AHEAD_BYTES_MAX, store.streams().bytesMax() / 4)) {
-      awaitHistory();
     }
   }
 

@@ -74,9 +74,13 @@ final class ReadSchedule {
 
   /// Whether a full batch is waiting, or so much that a further delay could lose messages.
   boolean isBacklogLarge(StreamState stream, long offset) {
-    long waiting = stream.next() - offset;
-    long waitingBytes = stream.bytes() / Math.max(1, stream.next() - stream.first()) * waiting;
-    return waiting >= task.batchPoints()
-        || waitingBytes >= Math.min(LARGE_BACKLOG_BYTES, store.streams().fairShareBytes() / 4);
+    return stream.next() - offset >= task.batchPoints()
+        || waitingBytes(stream, offset)
+            >= Math.min(LARGE_BACKLOG_BYTES, store.streams().fairShareBytes() / 4);
+  }
+
+  /// The approximate size of the messages from an offset on.
+  static long waitingBytes(StreamState stream, long offset) {
+    return stream.bytes() / Math.max(1, stream.next() - stream.first()) * (stream.next() - offset);
   }
 }

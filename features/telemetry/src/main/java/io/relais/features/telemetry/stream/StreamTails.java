@@ -3,6 +3,7 @@ package io.relais.features.telemetry.stream;
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
 import io.relais.features.telemetry.imports.ImportedPoints;
+import io.relais.features.telemetry.lines.WrittenLines;
 import io.relais.spi.Point;
 import io.relais.storage.StreamBlock;
 import io.relais.storage.StreamState;
@@ -131,7 +132,7 @@ final class StreamTails {
       return;
     }
     tail.nextOffset = entry.offset() + 1;
-    for (Point point : pointsOf(tail.reader, streamId, entry)) {
+    for (Point point : pointsOf(tail, streamId, entry)) {
       for (Point.Field field : point.fields()) {
         var key = new SeriesField(point.tags(), field.name());
         Value known = tail.values.get(key);
@@ -146,14 +147,17 @@ final class StreamTails {
     }
   }
 
-  private List<Point> pointsOf(PointReader reader, long streamId, StreamBlock.Entry entry) {
+  private List<Point> pointsOf(Tail tail, long streamId, StreamBlock.Entry entry) {
     if (DeletionEntry.isIn(entry.message()) || ImportedPoints.isIn(entry.message())) {
       return List.of();
     }
     try {
+      if (WrittenLines.isIn(entry.message())) {
+        return WrittenLines.read(entry.message(), tail.active.seriesKeys());
+      }
       Arrival arrival = Arrival.of(entry, streamId, store.births());
-      Decoded payload = reader.admit(arrival);
-      return payload == null ? List.of() : reader.read(arrival, payload, false).points();
+      Decoded payload = tail.reader.admit(arrival);
+      return payload == null ? List.of() : tail.reader.read(arrival, payload, false).points();
     } catch (Unreadable reportedByTheHistory) {
       // The history's follower reads the same message later, and counts it as a rule failure.
       return List.of();

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.relais.cluster.Store;
 import io.relais.cluster.peer.Transfers;
 import io.relais.features.telemetry.imports.Import;
+import io.relais.features.telemetry.lines.LineParser;
+import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.features.telemetry.republish.Throttle;
 import io.relais.features.telemetry.stream.TelemetrySettings.NamedSink;
 import io.relais.node.feature.LimitCount;
@@ -23,15 +25,18 @@ import io.relais.telemetry.history.Queries;
 import io.relais.telemetry.history.TagFilter;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -52,6 +57,7 @@ public final class Telemetry implements AutoCloseable {
 
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration FLUSH_POLL = Duration.ofMillis(2);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration UNUSED_POLL = Duration.ofSeconds(2);
 
   /// Unless somebody reads the history, it commits once in this many sync intervals of the store.
@@ -71,9 +77,11 @@ public final class Telemetry implements AutoCloseable {
   private final Follower alarmFollower;
   private final Follower republisher;
   private final Throttle throttle;
+  private final SeriesKeyCache seriesKeys;
   private final Map<String, Running> sinks = new ConcurrentSkipListMap<>();
   private final Map<String, ActiveRule> rules = new ConcurrentSkipListMap<>();
   private final Worker checks = Worker.platform("telemetry", this::poll);
+  private final ReentrantLock growthLock = new ReentrantLock(true); // see DatabaseWrite
   private volatile List<Trouble> backlogs = List.of();
   private volatile TelemetrySettings settings;
   private boolean hasBegun;
@@ -91,6 +99,7 @@ public final class Telemetry implements AutoCloseable {
     this.store = store;
     this.settings = settings;
     keeper = new StreamKeeper(store);
+    seriesKeys = new SeriesKeyCache(heapBytes);
     throttle = new Throttle(heapBytes);
     history = settings.history().open(folder, store::spareBytes, heapBytes);
     history.keepOldFormatWhile(() -> store.format() < ClusterFormats.FIFTH);
@@ -160,7 +169,8 @@ public final class Telemetry implements AutoCloseable {
                   before == null ? new RuleErrors() : before.errors(),
                   settings.libraries(),
                   settings.payloadBytesMax(),
-                  settings.sinkTags().getOrDefault(rule.name(), Map.of())));
+                  settings.sinkTags().getOrDefault(rule.name(), Map.of()),
+                  seriesKeys));
     }
     List<ActiveRule> kept = rulesOf(Rule.HISTORY);
     history.expectSmall(settings.deviceRules());
@@ -401,12 +411,37 @@ public final class Telemetry implements AutoCloseable {
     ActiveRule active = rules.get(rule);
     return active == null || !active.rule().to().contains(Rule.HISTORY)
         ? null
-        : new Import(
-            active.rule(),
-            history,
-            new HistoryFeed(rule, store, historyFollower, clock),
-            replaces,
-            clock);
+        : new Import(active.rule(), history, feedOf(rule), replaces, clock);
+  }
+
+  /// Whether databases can get points. In a cluster, that needs a finalized upgrade.
+  public boolean hasDatabases() {
+    return store.format() >= ClusterFormats.SIXTH;
+  }
+
+  /// Stores line protocol in a database. See [DatabaseWrite#run].
+  ///
+  /// @param unitNanos the precision of the timestamps
+  public WriteResult write(String database, InputStream lines, long unitNanos)
+      throws IOException, InterruptedException {
+    if (!history.hasRoomFor(0)) {
+      throw new IOException("the history is paused, because the disk is nearly full");
+    }
+    long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, clock.instant());
+    return new DatabaseWrite(database, history, feedOf(database), growthLock, clock.millis())
+        .run(lines, new LineParser(seriesKeys, unitNanos, nowNanos - nowNanos % unitNanos));
+  }
+
+  /// Waits until the history has the points that were written to a database, so that a client can
+  /// read its own writes.
+  public void catchUp(String database) throws InterruptedException {
+    feedOf(database).catchUp(CATCH_UP_TIMEOUT);
+  }
+
+  private HistoryFeed feedOf(String rule) {
+    ActiveRule active = rules.get(rule);
+    return new HistoryFeed(
+        rule, active != null && active.rule().isDatabase(), store, historyFollower, clock);
   }
 
   public History history() {
@@ -466,7 +501,7 @@ public final class Telemetry implements AutoCloseable {
       requireNonNull(history.corrections()).delete(measurement, deletion);
       return;
     }
-    var feed = new HistoryFeed(rule, store, historyFollower, clock);
+    HistoryFeed feed = feedOf(rule);
     feed.add(DeletionEntry.of(deletion));
     try {
       feed.awaitHistory();

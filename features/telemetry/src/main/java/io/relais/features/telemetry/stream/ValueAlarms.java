@@ -52,11 +52,22 @@ final class ValueAlarms implements Sink {
   /// After a start, devices get this long to connect again before their silence counts.
   private static final long GRACE_MILLIS = 60_000;
 
+  /// In a database, a point that is further ahead of its arrival is a forecast, or comes from a
+  /// wrong clock. It is judged only if its series has had no current point for
+  /// [#FORECAST_IGNORED_MILLIS].
+  private static final long FUTURE_MILLIS = 60_000;
+
+  private static final long FORECAST_IGNORED_MILLIS = TimeUnit.DAYS.toMillis(1);
+
   interface Past {
     List<Measurement> measurements() throws IOException;
   }
 
   private record Key(String rule, String filter, Rule.Condition condition) {
+    boolean isOfDatabase() {
+      return filter.isEmpty();
+    }
+
     Trouble.Origin origin(@Nullable SortedMap<String, String> tags) {
       return new Trouble.Origin(rule, condition.name(), tags);
     }
@@ -71,6 +82,8 @@ final class ValueAlarms implements Sink {
     long seenMillis;
     long arrivalMillis; // of its newest point, in calendar time
     long pointNanos;
+    long currentPointMillis; // when its last point arrived that was not in the future
+    boolean hasFutureValue;
     double value; // the last one beyond a threshold
     long beyondSinceMillis = NEVER;
     boolean isUntold; // it met the condition, perhaps only between two looks
@@ -145,21 +158,24 @@ final class ValueAlarms implements Sink {
               var filter = new NamedFilter(key.filter);
               measurement.series().values().stream()
                   .filter(series -> filter.fits(series.tags()))
-                  .forEach(series -> learn(key.condition, watch, series));
+                  .forEach(series -> learn(key, watch, series));
             }
           }
           watch.knowsPast = true;
         });
   }
 
-  private void learn(Rule.Condition condition, Watch watch, Series series) {
+  private void learn(Key key, Watch watch, Series series) {
     long wall = clock.millis();
     SortedMap<String, String> tags = series.tags();
     for (Series.Value value : series.latest()) {
       long age = Math.max(0, wall - TimeUnit.NANOSECONDS.toMillis(value.timeNanos()));
+      if (key.isOfDatabase() && isInFuture(value.timeNanos(), wall)) {
+        continue; // it hides the current value, which the next point will bring
+      }
       var field = new Point.Field(value.column().name(), value.number(), value.text());
       see(
-          condition,
+          key,
           watch,
           new Point(value.timeNanos(), tags, List.of(field)),
           wall,
@@ -179,7 +195,7 @@ final class ValueAlarms implements Sink {
         long pointMillis = TimeUnit.NANOSECONDS.toMillis(point.timeNanos());
         long arrival = Math.min(Math.max(pointMillis, batch.firstMillis()), batch.lastMillis());
         see(
-            key.condition,
+            key,
             watch,
             point,
             batch.lastMillis(),
@@ -196,12 +212,8 @@ final class ValueAlarms implements Sink {
 
   /// @param latestMillis the latest time that the point can really have
   private void see(
-      Rule.Condition condition,
-      Watch watch,
-      Point point,
-      long latestMillis,
-      long arrivalMillis,
-      long now) {
+      Key rule, Watch watch, Point point, long latestMillis, long arrivalMillis, long now) {
+    Rule.Condition condition = rule.condition;
     Point.Field field = field(condition, point);
     if (field == null || !point.tags().entrySet().containsAll(condition.tags().entrySet())) {
       return;
@@ -224,6 +236,9 @@ final class ValueAlarms implements Sink {
     }
     series.seenMillis = Math.max(series.seenMillis, now);
     series.arrivalMillis = Math.max(series.arrivalMillis, arrivalMillis);
+    if (rule.isOfDatabase() && field.text() == null && isForecast(series, point, latestMillis)) {
+      return;
+    }
     // A late point says nothing about the present. One from the future must not make all others
     // late.
     if (field.text() != null || point.timeNanos() < series.pointNanos) {
@@ -238,6 +253,29 @@ final class ValueAlarms implements Sink {
     } else if (!isHeld(condition, series, field.number(), now)) {
       series.beyondSinceMillis = NEVER;
     }
+  }
+
+  /// Also forgets a forecast that was judged, once a current point arrives.
+  private static boolean isForecast(Watched series, Point point, long latestMillis) {
+    if (isInFuture(point.timeNanos(), latestMillis)) {
+      boolean isIgnored =
+          series.currentPointMillis != 0
+              && latestMillis - series.currentPointMillis < FORECAST_IGNORED_MILLIS;
+      series.hasFutureValue |= !isIgnored;
+      return isIgnored;
+    }
+    series.currentPointMillis = latestMillis;
+    if (series.hasFutureValue) {
+      series.hasFutureValue = false;
+      series.pointNanos = 0;
+      series.beyondSinceMillis = NEVER;
+      series.isUntold = false;
+    }
+    return false;
+  }
+
+  private static boolean isInFuture(long timeNanos, long nowMillis) {
+    return TimeUnit.NANOSECONDS.toMillis(timeNanos) > nowMillis + FUTURE_MILLIS;
   }
 
   /// Whether an alarm is raised, and the value has not returned by the hysteresis.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.runtime.ManualClock;
 import io.relais.spi.Batch;
 import io.relais.spi.Sink;
@@ -96,7 +97,8 @@ class FollowerTest {
                 new RuleErrors(),
                 new NoLibraries(),
                 1_000,
-                Map.of())));
+                Map.of(),
+                new SeriesKeyCache(0))));
     awaitStore();
   }
 

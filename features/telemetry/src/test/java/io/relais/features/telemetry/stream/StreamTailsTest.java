@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.cluster.Lane;
 import io.relais.cluster.Store;
+import io.relais.features.telemetry.lines.SeriesKeyCache;
 import io.relais.storage.Command;
 import io.relais.storage.Effects;
 import io.relais.storage.Message;
@@ -41,7 +42,8 @@ class StreamTailsTest {
           new RuleErrors(),
           new NoLibraries(),
           1_000,
-          Map.of());
+          Map.of(),
+          new SeriesKeyCache(0));
 
   StreamTailsTest() {
     var noEffects =

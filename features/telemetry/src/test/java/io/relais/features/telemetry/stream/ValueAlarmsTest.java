@@ -67,6 +67,29 @@ class ValueAlarmsTest {
     assertThat(after(0)).isEmpty();
   }
 
+  @Test
+  void in_a_database_a_forecast_does_not_hide_the_current_value() {
+    var condition = new Rule.Condition("check", "t", Map.of(), 8.0, null, Duration.ZERO, null);
+    alarms.watch(
+        List.of(
+            new Rule(
+                "fridge", "", List.of(), null, List.of(), false, null, null, List.of(condition))));
+    long tomorrow = now + 24 * 60 * MINUTE;
+
+    send("cold", 50, tomorrow);
+    send("cold", 2, now - 1_000);
+    send("cold", 50, tomorrow);
+    send("warm", 1, tomorrow);
+    send("warm", 9, now - 1_000);
+    send("warm", 1, tomorrow);
+    send("wrong-clock", 10, tomorrow);
+
+    assertThat(after(0))
+        .containsExactly(
+            "fridge/check id:warm: t is 9, above 8",
+            "fridge/check id:wrong-clock: t is 10, above 8");
+  }
+
   private void end(Map<String, String> tags, @Nullable String field) {
     var series = new EndedSeries.Selector("fridge", tags, field);
     alarms.setEnded(

@@ -1,0 +1,17 @@
+package io.relais.telemetry.history;
+
+import io.relais.spi.Point;
+import org.jspecify.annotations.Nullable;
+
+/// Predicts whether a database can store the points of one request. It remembers the series and
+/// fields that the accepted points add. This interface is internal.
+///
+/// Owner: the thread of the request.
+public interface WriteCheck {
+  /// @return why the history would reject the point or one of its fields; null: it is accepted
+  @Nullable String check(Point point);
+
+  /// Whether an accepted point adds a series, or a field to a series. The check of another request
+  /// takes that into account only after the history has stored the point.
+  boolean hasGrown();
+}

@@ -1,0 +1,60 @@
+package io.relais.features.influxql;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.telemetry.history.Aggregate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/// Orders the rows that `distinct()`, `top()` or `bottom()` has chosen for one group, as InfluxDB
+/// does.
+final class SeveralRows {
+  private static final Comparator<Row> BY_TIME = Comparator.comparingLong(row -> row.timeNanos);
+  private static final Comparator<Row> BY_VALUE =
+      Comparator.comparing(row -> requireNonNull(row.value()), Reducer::compare);
+
+  private SeveralRows() {}
+
+  /// @param chosen with the times of their points, in any order
+  /// @param starts of the buckets
+  static List<Row> arrange(
+      List<Row> chosen, Aggregate selector, long[] starts, boolean isDescending) {
+    NavigableMap<Long, List<Row>> buckets = new TreeMap<>();
+    for (Row row : chosen) {
+      buckets
+          .computeIfAbsent(
+              starts[InputReader.bucketOf(row.timeNanos, starts)], unused -> new ArrayList<>())
+          .add(row);
+    }
+    List<Row> rows = new ArrayList<>();
+    (isDescending ? buckets.descendingMap() : buckets)
+        .forEach(
+            (start, inBucket) ->
+                rows.addAll(
+                    selector.kind() == Aggregate.Kind.DISTINCT
+                        ? distinct(inBucket, start)
+                        : extremes(inBucket, selector, isDescending)));
+    return rows;
+  }
+
+  /// In the order in which the values first occur, but with the time of the bucket.
+  private static List<Row> distinct(List<Row> rows, long startNanos) {
+    return rows.stream()
+        .sorted(BY_TIME.thenComparing(BY_VALUE))
+        .map(row -> new Row(startNanos, row.values))
+        .toList();
+  }
+
+  /// By time. Rows with the same time, as from a subquery, have the most extreme value first.
+  private static List<Row> extremes(List<Row> rows, Aggregate selector, boolean isDescending) {
+    Comparator<Row> byRank = selector.kind() == Aggregate.Kind.TOP ? BY_VALUE.reversed() : BY_VALUE;
+    return rows.stream()
+        .sorted(byRank.thenComparing(BY_TIME))
+        .limit((long) selector.argument())
+        .sorted(isDescending ? BY_TIME.reversed() : BY_TIME)
+        .toList();
+  }
+}

@@ -1,0 +1,37 @@
+package io.relais.features.telemetry;
+
+import io.relais.features.telemetry.stream.WriteResult;
+import io.relais.rest.Call;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+
+/// The databases of a node, as the InfluxDB API uses them.
+///
+/// Owner: any thread that may block.
+public interface Databases {
+  /// In alphabetical order.
+  List<String> names();
+
+  /// Unlike [#names], this includes a database that another node of the cluster has just created.
+  boolean exists(String name);
+
+  /// How long a database keeps points.
+  Duration retention(String name);
+
+  /// Adds a database, unless it exists. It never changes a rule.
+  ///
+  /// @throws QueryFailure if the name is invalid or in use
+  void create(Call call, String name, Duration retention) throws InterruptedException;
+
+  /// Returns when the accepted lines are stored durably.
+  ///
+  /// @param unitNanos the precision of the timestamps
+  /// @throws IOException if the database cannot take points now. The request can be repeated
+  WriteResult write(String name, InputStream lines, long unitNanos)
+      throws IOException, InterruptedException;
+
+  /// Waits until queries can read the points that were written so far.
+  void catchUp(String name) throws InterruptedException;
+}

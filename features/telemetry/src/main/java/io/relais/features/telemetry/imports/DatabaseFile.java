@@ -1,0 +1,143 @@
+package io.relais.features.telemetry.imports;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.HistoryImport;
+import io.relais.features.telemetry.lines.InvalidLineException;
+import io.relais.features.telemetry.lines.LineParser;
+import io.relais.features.telemetry.lines.LineScanner;
+import io.relais.features.telemetry.lines.SeriesKeyCache;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.WriteCheck;
+import io.relais.telemetry.rule.Unreadable;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.zip.ZipException;
+
+/// Reads an export of InfluxDB in line protocol for a database. Unlike [FilePoints], it converts
+/// and infers nothing.
+///
+/// Owner: one import.
+final class DatabaseFile implements PointSource {
+  /// A smaller timestamp is in January 1970, and most likely not in nanoseconds.
+  private static final long PLAUSIBLE_NANOS_MIN = 2_000_000_000_000_000L;
+
+  private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(UTF_8);
+
+  private final Path file;
+  private final WriteCheck limits;
+
+  DatabaseFile(Path file, WriteCheck limits) {
+    this.file = file;
+    this.limits = limits;
+  }
+
+  @Override
+  public HistoryImport check(Taker check) throws IOException, InterruptedException {
+    var findings = new Findings();
+    findings.format = "line protocol";
+    Map<String, Set<String>> types = new TreeMap<>(); // by field
+    try {
+      read(
+          point -> {
+            String problem = limits.check(point);
+            if (problem != null) {
+              throw FileText.wrong(problem + ".");
+            }
+            check.take(point);
+            findings.see(point);
+            point
+                .fields()
+                .forEach(
+                    field ->
+                        types
+                            .computeIfAbsent(field.name(), unused -> new TreeSet<>())
+                            .add(typeOf(field)));
+          });
+    } catch (ZipException | EOFException e) {
+      throw PointSource.refusal("The compressed file is damaged or truncated.");
+    }
+    Map<String, String> fields = new TreeMap<>();
+    types.forEach(
+        (name, found) -> {
+          fields.put(name, String.join(" and ", found));
+          if (found.stream().filter(type -> !type.equals("strings")).count() > 1) {
+            findings.note(
+                "%s has %s. In all measurements, its numbers and booleans become %s."
+                    .formatted(
+                        name, fields.get(name), found.contains("floats") ? "floats" : "integers"));
+          }
+        });
+    HistoryImport summary = findings.summary(UTF_8, "the timestamp, in nanoseconds", "UTC", fields);
+    Instant newest = requireNonNull(summary.reading()).to();
+    if (newest != null && newest.isBefore(Instant.EPOCH.plusNanos(PLAUSIBLE_NANOS_MIN))) {
+      throw PointSource.refusal("All timestamps are in January 1970. Export them in nanoseconds.");
+    }
+    return summary;
+  }
+
+  private static String typeOf(Point.Field field) {
+    if (field.integer() != null) {
+      return field.isBoolean() ? "booleans" : "integers";
+    }
+    return field.text() == null ? "floats" : "strings";
+  }
+
+  @Override
+  public void read(Taker taker) throws IOException, InterruptedException {
+    try (InputStream input = new BufferedInputStream(FileText.bytes(file))) {
+      input.mark(BYTE_ORDER_MARK.length);
+      if (!Arrays.equals(input.readNBytes(BYTE_ORDER_MARK.length), BYTE_ORDER_MARK)) {
+        input.reset();
+      }
+      var scanner = new LineScanner(input);
+      try {
+        readLines(scanner, taker);
+      } catch (InvalidLineException e) {
+        throw PointSource.refusal(
+            "Line %d is not line protocol (%s): %.200s. A database takes an export in line protocol, as 'relais ctl influxdb export' writes it."
+                .formatted(scanner.lineNumber(), e.getMessage(), scanner.text()));
+      } catch (Unreadable e) {
+        throw PointSource.refusal("Line " + scanner.lineNumber() + ": " + e.getMessage());
+      }
+    }
+  }
+
+  private static void readLines(LineScanner scanner, Taker taker)
+      throws IOException, InterruptedException, InvalidLineException, Unreadable {
+    // An export is sorted by series, so the smallest cache is enough.
+    var parser = new LineParser(new SeriesKeyCache(0), 1, LineParser.NO_TIME);
+    var context = new ExportContext();
+    var points = new SeriesLines(taker);
+    boolean isInStatements = false;
+    while (scanner.next()) {
+      if (scanner.isComment()) {
+        String comment = scanner.text();
+        context.onComment(comment);
+        isInStatements = comment.equals("# DDL") || (isInStatements && !comment.equals("# DML"));
+      } else if (!isInStatements) {
+        context.onPoint();
+        Point point = parser.parse(scanner);
+        String problem =
+            point.timeNanos() == LineParser.NO_TIME
+                ? "It has no timestamp"
+                : LineParser.problem(point);
+        if (problem != null) {
+          throw FileText.wrong(problem + ".");
+        }
+        points.add(point, scanner.lineNumber());
+      }
+    }
+    points.flush();
+  }
+}

@@ -1,0 +1,25 @@
+package io.relais.features.telemetry.imports;
+
+import io.relais.api.HistoryImport;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.rule.Unreadable;
+import java.io.IOException;
+
+/// The points of an uploaded file. What is wrong with the file causes a [QueryFailure].
+interface PointSource {
+  interface Taker {
+    void take(Point point) throws IOException, InterruptedException, Unreadable;
+  }
+
+  /// Reads the whole file, and says how. Call this once, before [#read].
+  ///
+  /// @param check can refuse a point
+  HistoryImport check(Taker check) throws IOException, InterruptedException;
+
+  void read(Taker taker) throws IOException, InterruptedException;
+
+  static QueryFailure refusal(String sentence) {
+    return new QueryFailure(sentence + " Nothing was imported");
+  }
+}

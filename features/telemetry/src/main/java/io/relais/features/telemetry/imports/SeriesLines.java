@@ -1,0 +1,63 @@
+package io.relais.features.telemetry.imports;
+
+import io.relais.spi.Point;
+import io.relais.telemetry.rule.Unreadable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// Joins consecutive lines of one series that have the same time. `influx_inspect` writes a line
+/// for each field, and the history would need ten times as long to merge them.
+///
+/// Owner: one pass over the file. Limits: holds about [#BYTES_MAX].
+final class SeriesLines {
+  private static final long BYTES_MAX = 16 << 20;
+
+  /// @param fields in the order of the file, so a name can repeat
+  private record Pending(long lineNumber, List<Point.Field> fields) {}
+
+  private final PointSource.Taker taker;
+  private final Map<Long, Pending> byTime = new LinkedHashMap<>();
+  private SortedMap<String, String> tags = new TreeMap<>();
+  private long bytes;
+
+  SeriesLines(PointSource.Taker taker) {
+    this.taker = taker;
+  }
+
+  void add(Point point, long lineNumber) throws IOException, InterruptedException {
+    if (bytes > BYTES_MAX || !point.tags().equals(tags)) {
+      flush();
+      tags = point.tags();
+    }
+    Pending pending = byTime.get(point.timeNanos());
+    if (pending == null) {
+      pending = new Pending(lineNumber, new ArrayList<>());
+      byTime.put(point.timeNanos(), pending);
+      bytes += 150;
+    }
+    for (Point.Field field : point.fields()) {
+      pending.fields.add(field);
+      bytes += 60 + (field.text() == null ? 0 : 40 + 2L * field.text().length());
+    }
+  }
+
+  /// Call this after the last line.
+  void flush() throws IOException, InterruptedException {
+    for (Map.Entry<Long, Pending> entry : byTime.entrySet()) {
+      Map<String, Point.Field> byName = new LinkedHashMap<>();
+      entry.getValue().fields.forEach(field -> byName.put(field.name(), field));
+      try {
+        taker.take(new Point(entry.getKey(), tags, List.copyOf(byName.values())));
+      } catch (Unreadable e) {
+        throw PointSource.refusal("Line " + entry.getValue().lineNumber + ": " + e.getMessage());
+      }
+    }
+    byTime.clear();
+    bytes = 0;
+  }
+}

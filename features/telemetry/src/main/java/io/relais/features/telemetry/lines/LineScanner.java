@@ -1,0 +1,138 @@
+package io.relais.features.telemetry.lines;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+
+/// Splits line protocol into lines, and skips blank lines. A string value can contain line breaks.
+///
+/// Owner: one thread. Limits: of a line above [#LINE_BYTES_MAX], it keeps only the beginning.
+public final class LineScanner {
+  static final int LINE_BYTES_MAX = (1 << 20) + 64; // with room for a timestamp
+
+  private static final int QUOTED_CHARS_MAX = 1_000;
+
+  private final InputStream input;
+  private final byte[] buffer = new byte[16 << 10];
+  private int position;
+  private int limit;
+  private byte[] line = new byte[512];
+  private int length;
+  private long lineNumber;
+  private long lineBreaks;
+
+  public LineScanner(InputStream input) {
+    this.input = input;
+  }
+
+  /// Moves to the next line.
+  ///
+  /// @return false at the end of the input
+  public boolean next() throws IOException {
+    int next = read();
+    while (next == ' ' || next == '\t' || next == '\r' || next == '\n' || next == 0) {
+      next = read();
+    }
+    lineNumber = lineBreaks + 1;
+    length = 0;
+    if (next < 0) {
+      return false;
+    }
+    position--;
+    if (!copyPlainLine()) {
+      copyLine();
+    }
+    if (length <= LINE_BYTES_MAX && line[length - 1] == '\r') {
+      length--;
+    }
+    return true;
+  }
+
+  /// Copies a line that is complete in the buffer, and has no quotes.
+  private boolean copyPlainLine() {
+    int end = position;
+    while (end < limit && buffer[end] != '\n' && buffer[end] != '"') {
+      end++;
+    }
+    if (end == limit || buffer[end] == '"' || end - position > line.length) {
+      return false;
+    }
+    length = end - position;
+    System.arraycopy(buffer, position, line, 0, length);
+    position = end;
+    return true;
+  }
+
+  private void copyLine() throws IOException {
+    int next = read();
+    boolean isComment = next == '#';
+    boolean isInFields = false;
+    boolean isInValue = false;
+    boolean isQuoted = false;
+    boolean isEscaped = false;
+    for (; next >= 0 && (next != '\n' || isQuoted); next = read()) {
+      append(next);
+      if (isEscaped || next == '\\') {
+        isEscaped = !isEscaped;
+      } else if (next == '"' && isInValue) {
+        isQuoted = !isQuoted;
+      } else if (next == ' ') {
+        isInFields = !isComment;
+      } else if (isInFields && !isQuoted && (next == '=' || next == ',')) {
+        isInValue = next == '=';
+      }
+    }
+  }
+
+  private int read() throws IOException {
+    if (position == limit) {
+      position = 0;
+      limit = Math.max(0, input.read(buffer));
+      if (limit == 0) {
+        return -1;
+      }
+    }
+    int next = buffer[position++] & 0xFF;
+    if (next == '\n') {
+      lineBreaks++;
+    }
+    return next;
+  }
+
+  private void append(int next) {
+    if (length == line.length) {
+      if (length > LINE_BYTES_MAX) {
+        return;
+      }
+      line = Arrays.copyOf(line, Math.min(2 * length, LINE_BYTES_MAX + 1));
+    }
+    line[length++] = (byte) next;
+  }
+
+  public boolean isComment() {
+    return line[0] == '#';
+  }
+
+  /// Where the line begins, counted from 1.
+  public long lineNumber() {
+    return lineNumber;
+  }
+
+  /// The beginning of the line, for messages and comments.
+  public String text() {
+    return length <= QUOTED_CHARS_MAX
+        ? new String(line, 0, length, UTF_8)
+        : new String(line, 0, QUOTED_CHARS_MAX, UTF_8) + "...";
+  }
+
+  /// Valid up to [#length], and until the next line is read.
+  byte[] bytes() {
+    return line;
+  }
+
+  int length() {
+    return length;
+  }
+}

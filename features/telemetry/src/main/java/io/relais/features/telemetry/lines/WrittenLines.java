@@ -1,0 +1,79 @@
+package io.relais.features.telemetry.lines;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.spi.Point;
+import io.relais.storage.Message;
+import io.relais.telemetry.rule.Unreadable;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Collects the accepted lines of a write as an entry of a database's stream, from cluster format 6
+/// on. The payload is line protocol in which every line has a timestamp in nanoseconds, so a sink
+/// for messages can pass it on. No filter matches its topic, so no client can publish one.
+///
+/// Owner: the thread of the request.
+public final class WrittenLines {
+  private static final String TOPIC = "$write";
+  private static final int LINES_MAX = 5_000;
+
+  private final int bytesMax;
+  private final ByteArrayOutputStream payload = new ByteArrayOutputStream();
+  private int lines;
+
+  /// @param bytesMax an entry ends with the line that reaches this size
+  public WrittenLines(int bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /// Adds the line that the parser has just read from the scanner.
+  public void add(LineScanner scanner, LineParser parser, long timeNanos) {
+    if (parser.hasTimeInNanos()) {
+      payload.write(scanner.bytes(), 0, scanner.length());
+      payload.write('\n');
+    } else {
+      payload.write(scanner.bytes(), 0, parser.fieldsEnd());
+      payload.writeBytes((" " + timeNanos + "\n").getBytes(UTF_8));
+    }
+    lines++;
+  }
+
+  public boolean isEmpty() {
+    return lines == 0;
+  }
+
+  public boolean isFull() {
+    return lines == LINES_MAX || payload.size() >= bytesMax;
+  }
+
+  /// Returns the entry, and begins the next one.
+  public Message take() {
+    Message entry = Message.of(TOPIC, payload.toByteArray(), 1, false);
+    payload.reset();
+    lines = 0;
+    return entry;
+  }
+
+  public static boolean isIn(Message message) {
+    return message.topic().equals(TOPIC);
+  }
+
+  public static List<Point> read(Message entry, SeriesKeyCache keys) throws Unreadable {
+    var scanner = new LineScanner(new ByteArrayInputStream(entry.payload()));
+    var parser = new LineParser(keys, 1, LineParser.NO_TIME);
+    List<Point> points = new ArrayList<>();
+    try {
+      while (scanner.next()) {
+        points.add(parser.parse(scanner));
+      }
+    } catch (IOException | InvalidLineException e) {
+      throw new Unreadable(
+          Unreadable.Reason.INVALID_LINE_PROTOCOL,
+          "Line " + scanner.lineNumber() + " cannot be read: " + e.getMessage());
+    }
+    return points;
+  }
+}

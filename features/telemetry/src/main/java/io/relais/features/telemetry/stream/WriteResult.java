@@ -1,0 +1,53 @@
+package io.relais.features.telemetry.stream;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What has happened to the lines of one write.
+///
+/// Owner: the thread of the request. Limits: quotes [#INVALID_LINES_MAX] lines.
+public final class WriteResult {
+  private static final int INVALID_LINES_MAX = 100;
+
+  private final List<String> invalidLines = new ArrayList<>();
+  private long invalid;
+  private long dropped;
+  private @Nullable String dropReason;
+  private boolean hasValidLines;
+
+  void onValid() {
+    hasValidLines = true;
+  }
+
+  void onInvalid(String line, String reason) {
+    if (invalid++ < INVALID_LINES_MAX) {
+      invalidLines.add("unable to parse '" + line + "': " + reason);
+    }
+  }
+
+  /// For a valid line that the database does not accept.
+  void onDropped(String reason) {
+    if (dropped++ == 0) {
+      dropReason = reason;
+    }
+  }
+
+  /// Telegraf and other clients look for the phrases of InfluxDB in this text.
+  ///
+  /// @return null if all lines are stored
+  public @Nullable String error() {
+    List<String> reasons = new ArrayList<>(invalidLines);
+    if (invalid > invalidLines.size()) {
+      reasons.add("unable to parse " + (invalid - invalidLines.size()) + " more lines");
+    }
+    if (dropReason != null) {
+      reasons.add(dropReason);
+    }
+    if (reasons.isEmpty()) {
+      return null;
+    }
+    String text = String.join("\n", reasons);
+    return hasValidLines ? "partial write: " + text + " dropped=" + dropped : text;
+  }
+}

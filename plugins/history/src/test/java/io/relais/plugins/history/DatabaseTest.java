@@ -1,0 +1,337 @@
+package io.relais.plugins.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Deletion;
+import io.relais.telemetry.history.Query;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.history.WriteCheck;
+import io.relais.telemetry.rule.Format;
+import io.relais.telemetry.rule.Layout;
+import io.relais.telemetry.rule.Rule;
+import io.relais.telemetry.sink.StreamBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A rule that is a database, with fields in columns and in maps.
+class DatabaseTest {
+  private static final long DAY = 86_400_000;
+  private static final long START = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
+  private static final int FIELDS = 3 * Tables.DATABASE_COLUMNS;
+
+  @TempDir Path folder;
+  private final List<String> rejected = new ArrayList<>();
+  private HistorySettings limits =
+      new HistorySettings(Duration.ofDays(30), 10_000, 256 << 20, Duration.ofSeconds(60));
+  private long heapBytes = 256 << 20;
+  private long wall = START + DAY;
+  private long offset;
+  private DuckHistory history;
+
+  @BeforeEach
+  void open() {
+    history =
+        new DuckHistory(
+            folder,
+            limits,
+            () -> Long.MAX_VALUE,
+            heapBytes,
+            new RetentionClock(() -> wall, () -> wall));
+    history.change(
+        limits,
+        List.of(
+            new Rule(
+                "home",
+                "",
+                List.of(Rule.HISTORY),
+                null,
+                List.of(),
+                false,
+                null,
+                null,
+                List.of(),
+                Layout.of(Format.AUTO, null, null),
+                Duration.ofDays(365),
+                null,
+                null,
+                List.of(),
+                null)));
+  }
+
+  @AfterEach
+  void close() {
+    history.close();
+  }
+
+  @Test
+  void random_writes_deletions_and_restarts_leave_the_last_value_of_each_series_time_and_field()
+      throws IOException {
+    var random = new Random(1);
+    Map<List<Object>, Map<String, Object>> expected = new HashMap<>();
+    for (int round = 0; round < 24; round++) {
+      List<Point> points = new ArrayList<>();
+      for (int i = 0; i < 40; i++) {
+        // Some are forecasts, and the table gets its maps after a few rounds.
+        long millis = random.nextInt(12) * DAY / 4;
+        String measurement = "m" + random.nextInt(3);
+        Map<String, Point.Field> fields = new TreeMap<>();
+        for (int count = 1 + random.nextInt(3); count > 0; count--) {
+          int number = random.nextInt(Math.min(FIELDS, 4 + 2 * round));
+          fields.put("f" + number, randomField(number, random));
+        }
+        points.add(point(millis, measurement, fields.values().toArray(Point.Field[]::new)));
+        fields.forEach(
+            (name, field) ->
+                expected
+                    .computeIfAbsent(List.of(measurement, START + millis), _ -> new TreeMap<>())
+                    .put(name, valueOf(field)));
+      }
+      write(points);
+      if (round % 4 == 3) {
+        String field = "f" + random.nextInt(Math.min(FIELDS, 4 + 2 * round));
+        history.delete("home", new Deletion(TagFilter.ALL, field, START, START + 2 * DAY));
+        expected.forEach(
+            (key, values) -> {
+              if ((Long) key.getLast() < START + 2 * DAY) {
+                values.remove(field);
+              }
+            });
+        expected.values().removeIf(Map::isEmpty);
+      }
+      if (round % 6 == 5) {
+        List<Series.Value> before = latest();
+        reopen();
+        assertThat(latest()).isEqualTo(before);
+      }
+      assertThat(storedPoints()).as("round %d", round).isEqualTo(expected);
+    }
+    assertThat(rejected).isEmpty();
+  }
+
+  private static Point.Field randomField(int number, Random random) {
+    return switch (number % 3) {
+      case 0 -> Point.Field.of("f" + number, random.nextDouble());
+      case 1 ->
+          Point.Field.ofInteger(
+              "f" + number, random.nextBoolean() ? random.nextLong() : random.nextInt(9));
+      default -> Point.Field.of("f" + number, "é".repeat(random.nextInt(3)));
+    };
+  }
+
+  private static Object valueOf(Point.Field field) {
+    if (field.text() != null) {
+      return field.text();
+    }
+    return field.integer() == null ? (Object) field.number() : (Object) field.integer();
+  }
+
+  /// By measurement and time. It fails if two rows have the same.
+  private Map<List<Object>, Map<String, Object>> storedPoints() throws IOException {
+    var result =
+        history
+            .queries()
+            .sql("SELECT epoch_ms(time), COLUMNS(* EXCLUDE (time))::VARCHAR FROM home");
+    Map<List<Object>, Map<String, Object>> points = new HashMap<>();
+    for (List<?> row : result.rows()) {
+      Map<String, Object> values = new TreeMap<>();
+      for (int i = 2; i < row.size(); i++) {
+        if (row.get(i) instanceof String text) {
+          String name = result.columns().get(i);
+          values.put(
+              name,
+              switch (Integer.parseInt(name.substring(1)) % 3) {
+                case 0 -> (Object) Double.valueOf(text);
+                case 1 -> (Object) Long.valueOf(text);
+                default -> text;
+              });
+        }
+      }
+      assertThat(points.put(List.of(row.get(1), row.getFirst()), values)).isNull();
+    }
+    return points;
+  }
+
+  @Test
+  void a_home_with_500_field_names_fits_and_its_table_stays_narrow() throws IOException {
+    List<Point> points = new ArrayList<>();
+    for (int series = 0; series < 3_000; series++) {
+      var tags =
+          new TreeMap<>(
+              Map.of(Rule.MEASUREMENT_TAG, "m" + series % 300, "entity_id", "sensor_" + series));
+      points.add(
+          new Point(
+              nanos(series),
+              tags,
+              List.of(
+                  Point.Field.of("value", series),
+                  Point.Field.of("n" + series % 250, 1),
+                  Point.Field.of("s" + series % 250, "on"))));
+    }
+    WriteCheck check = history.checkWrite("home", false);
+    assertThat(points).allMatch(point -> check.check(point) == null);
+
+    write(points);
+
+    assertThat(rejected).isEmpty();
+    assertThat(sql("SELECT count(*), count(n249), count(s249) FROM home"))
+        .isEqualTo("[[3000, 12, 12]]");
+    assertThat(history.queries().sql("FROM relais.points_1 LIMIT 1").columns())
+        .hasSize(3 + Tables.DATABASE_COLUMNS + 3);
+  }
+
+  @Test
+  void a_float_turns_a_field_of_integers_into_floats() throws IOException {
+    write(List.of(wide(0, 1), point(0, "a", Point.Field.ofInteger("late", 7))));
+    assertThat(sql("SELECT sum(late), typeof(max(late)) FROM home")).isEqualTo("[[7, BIGINT]]");
+
+    write(List.of(point(0, "b", Point.Field.of("late", 2))));
+
+    assertThat(sql("SELECT sum(late), typeof(max(late)) FROM home")).isEqualTo("[[9.0, DOUBLE]]");
+  }
+
+  @Test
+  void summaries_include_all_fields_and_a_late_write_never_deletes_one() throws IOException {
+    write(IntStream.range(0, 7_200).mapToObj(second -> wide(second * 1_000L, second)).toList());
+    maintain();
+    assertThat(sql("SELECT count(DISTINCT slot) FROM relais.summaries_1"))
+        .isEqualTo("[[%d]]", FIELDS);
+    write(List.of(wide(5_000, 1_005)));
+    double sum = 7_199 * 7_200 / 2 + 1_000;
+    assertThat(List.of(total("f0"), total("f" + (FIELDS - 1)))).containsOnly(sum);
+
+    wall += 40 * DAY;
+    history.trustClock();
+    maintain();
+    assertThat(sql("SELECT count(*) FROM home")).isEqualTo("[[0]]");
+    write(List.of(wide(5_000, 0)));
+
+    assertThat(rejected).singleElement().asString().contains("only a summary remains");
+    assertThat(List.of(total("f0"), total("f" + (FIELDS - 1)))).containsOnly(sum);
+  }
+
+  @Test
+  void the_check_refuses_what_the_writer_would_reject() throws IOException {
+    limits = new HistorySettings(Duration.ofDays(30), 2, 256 << 20, Duration.ofSeconds(60));
+    reopen();
+    write(List.of(point(0, "a", Point.Field.of("value", 1))));
+    WriteCheck check = history.checkWrite("home", false);
+
+    assertThat(check.check(point(1, "a", Point.Field.ofInteger("value", 2)))).isNull();
+    assertThat(check.check(point(1, "a", Point.Field.of("value", "off"))))
+        .isEqualTo(
+            "field type conflict: input field \"value\" on measurement \"a\" is type string, already exists as type float");
+    assertThat(check.hasGrown()).isFalse();
+    assertThat(check.check(point(1, "b", Point.Field.of("value", "off")))).isNull();
+    assertThat(check.hasGrown()).isTrue();
+    assertThat(check.check(point(2, "b", Point.Field.of("value", 1))))
+        .contains("already exists as type string");
+    assertThat(check.check(point(1, "c", Point.Field.of("value", 1))))
+        .contains("telemetry.history.series");
+    assertThat(
+            check.check(
+                point(
+                    1,
+                    "a",
+                    IntStream.range(0, Columns.DATABASE_FIELDS_MAX)
+                        .mapToObj(i -> Point.Field.of("f" + i, 1))
+                        .toArray(Point.Field[]::new))))
+        .contains("2000 field keys");
+    assertThat(
+            history.checkWrite("home", true).check(point(1, "a", Point.Field.of("value", "off"))))
+        .isNull();
+  }
+
+  @Test
+  void the_writer_stores_all_that_the_check_accepts_in_a_small_heap() throws IOException {
+    heapBytes = 1 << 20;
+    reopen();
+    WriteCheck check = history.checkWrite("home", false);
+    List<Point> accepted =
+        IntStream.range(0, 1_000)
+            .mapToObj(
+                i ->
+                    point(
+                        0,
+                        "m" + i,
+                        Point.Field.of("n" + i % 40, 1),
+                        Point.Field.of("s" + i % 40, "on")))
+            .filter(point -> check.check(point) == null)
+            .toList();
+
+    write(accepted);
+
+    assertThat(accepted).hasSizeBetween(100, 999);
+    assertThat(rejected).isEmpty();
+  }
+
+  private static long nanos(long millis) {
+    return (START + millis) * 1_000_000;
+  }
+
+  private static Point point(long millis, String measurement, Point.Field... fields) {
+    return new Point(
+        nanos(millis), new TreeMap<>(Map.of(Rule.MEASUREMENT_TAG, measurement)), List.of(fields));
+  }
+
+  private static Point wide(long millis, double value) {
+    return point(
+        millis,
+        "wide",
+        IntStream.range(0, FIELDS)
+            .mapToObj(i -> Point.Field.of("f" + i, value))
+            .toArray(Point.Field[]::new));
+  }
+
+  private void write(List<Point> points) throws IOException {
+    history.write(
+        new StreamBatch("home", 7, offset, ++offset, wall, wall, points, List.of(), true),
+        (_, reason) -> rejected.add(reason));
+  }
+
+  private void maintain() throws IOException {
+    while (!history.maintainOnce()) {
+      wall += 1_000;
+    }
+  }
+
+  private void reopen() {
+    close();
+    open();
+  }
+
+  private Object total(String field) throws IOException {
+    return history
+        .queries()
+        .curves(new Query("home", field, TagFilter.ALL, START, START + DAY, "sum", DAY))
+        .series()
+        .getFirst()
+        .points()
+        .getFirst()
+        .get(1);
+  }
+
+  private String sql(String sql) throws IOException {
+    return history.queries().sql(sql).rows().toString();
+  }
+
+  private List<Series.Value> latest() throws IOException {
+    return history.queries().measurements().getFirst().series().values().stream()
+        .flatMap(series -> series.latest().stream())
+        .toList();
+  }
+}

@@ -1,0 +1,216 @@
+package io.relais.systemtests.influxql;
+
+import static io.relais.protocol.ProtocolVersion.MQTT_5;
+import static io.relais.systemtests.telemetry.Asking.soon;
+import static io.relais.systemtests.telemetry.Asking.sql;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.systemtests.EmbeddedRelais;
+import io.relais.systemtests.api.Api;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/// `CREATE DATABASE` and `/write`, with their credentials and limits.
+class DatabaseWritesTest {
+  private static final String WRITE = "/write?db=home";
+
+  @RegisterExtension
+  private final EmbeddedRelais relais =
+      EmbeddedRelais.start(
+          "telemetry.rules.plant.filter=#",
+          "telemetry.history.series=20",
+          "telemetry.rules.home.database=true",
+          "telemetry.rules.home.retention=30d",
+          "telemetry.rules.home.alarms.0.name=hot",
+          "telemetry.rules.home.alarms.0.field=value",
+          "telemetry.rules.home.alarms.0.tags=_measurement:°C",
+          "telemetry.rules.home.alarms.0.above=30");
+
+  private final Api api = Api.ready(relais);
+  private final Api anonymous = api.as(null);
+  private final String writerKey = createKey("writer", "operator", "points:write");
+
+  @Test
+  void written_points_reach_queries_the_history_and_alarms_but_no_other_rule()
+      throws IOException, InterruptedException {
+    var lines = new ByteArrayOutputStream();
+    try (var gzip = new GZIPOutputStream(lines)) {
+      gzip.write(
+          "°C,entity_id=hall value=35\n% value=80\n°C,entity_id=hall unit=\"unavailable\""
+              .getBytes(UTF_8));
+    }
+    relais.clients().connected(MQTT_5).publish("a", "1", 1);
+
+    assertThat(sendGzip(lines.toByteArray())).isEqualTo(204);
+
+    assertThat(query(api, "SELECT * FROM \"°C\"").is(200).body())
+        .contains("\"hall\",\"unavailable\",35]]");
+    assertThat(
+            api.get("/api/v1/history/latest?measurement=home&tag=_measurement:%25").is(200).body())
+        .contains("80")
+        .doesNotContain("hall");
+    soon(
+        () ->
+            assertThat(api.get("/api/v1/alarms").body())
+                .contains("home/hot _measurement:°C entity_id:hall")
+                .doesNotContain("_measurement:%"));
+    soon(() -> assertThat(api.get("/query?q=SHOW+MEASUREMENTS").body()).contains("[[\"plant\"]]"));
+    assertThat(sql(api, "SELECT count(*) FROM plant")).isEqualTo("[[1]]");
+    assertThat(sendGzip(Arrays.copyOf(lines.toByteArray(), 30))).isEqualTo(400);
+  }
+
+  @Test
+  void the_response_names_every_line_that_is_not_stored() {
+    String series =
+        IntStream.range(0, 25).mapToObj(i -> "m,id=" + i + " v=1").collect(joining("\n"));
+
+    assertThat(write(WRITE, series).is(400).text("error"))
+        .startsWith("partial write: max-series")
+        .endsWith("dropped=5");
+    assertThat(write(WRITE, "m,id=0 v=2 1").is(400).text("error"))
+        .isEqualTo("partial write: points beyond retention policy dropped=1");
+    assertThat(write(WRITE, "m,id=0 v=\"off\"").is(400).text("error"))
+        .contains("field type conflict");
+    assertThat(write("/write?db=other", "m v=1").is(404).text("error"))
+        .isEqualTo("database not found: \"other\"");
+    write("/write?db=plant", "m v=1").is(404);
+    write(WRITE + "&rp=week", "m v=1").is(400);
+    write(WRITE + "&precision=d", "m v=1").is(400);
+    write("/api/v2/write?org=any&bucket=home/autogen&precision=s", "m,id=1 v=1").is(204);
+    api.get(WRITE).is(405);
+
+    assertThat(query(api, "SELECT count(v) FROM m").body()).contains(",21]]");
+    assertThat(api.get("/api/v1/rules?name=home").content().at("/items/0/failed").asInt(-1))
+        .isZero();
+  }
+
+  @Test
+  void a_body_beyond_the_limit_stores_nothing() throws IOException, InterruptedException {
+    var lines = new ByteArrayOutputStream();
+    try (var gzip = new GZIPOutputStream(lines)) {
+      gzip.write(("m v=1" + "\n".repeat(25_000_000)).getBytes(UTF_8));
+    }
+
+    assertThat(sendGzip(lines.toByteArray())).isEqualTo(413);
+    assertThat(query(api, "SHOW MEASUREMENTS").body()).doesNotContain("series");
+  }
+
+  @Test
+  void only_operators_with_the_scope_write_and_only_narrow_keys_work_in_the_url() {
+    String unscoped = createKey("unscoped", "operator");
+    String wide = createKey("wide", "operator", "points:write", "publish:write");
+    api.post(
+            "/api/v1/keys", Api.json("{'name': 'v', 'role': 'viewer', 'scopes': ['points:write']}"))
+        .is(400);
+
+    api.as(createKey("viewer", "viewer")).post(WRITE, "m v=1").is(403);
+    api.as(createKey("publisher", "operator", "publish:write")).post(WRITE, "m v=1").is(403);
+    anonymous.post(WRITE, "m v=1").is(401);
+    for (String header : List.of("Token " + unscoped, "Token ann:" + wide, "Bearer " + writerKey)) {
+      anonymous.send("POST", WRITE, "m v=1", "Authorization", header).is(204);
+    }
+    anonymous.post(WRITE + "&u=ann&p=" + writerKey, "m v=1").is(204);
+    anonymous
+        .get(
+            "/query?q=SHOW+MEASUREMENTS&p="
+                + createKey("both", "operator", "points:write", "history:read"))
+        .is(200);
+    for (String key :
+        List.of(unscoped, wide, String.valueOf(api.token()), Api.PASSWORD.replace(' ', '+'))) {
+      assertThat(anonymous.post(WRITE + "&p=" + key, "m v=1").is(401).body()).doesNotContain(key);
+    }
+    anonymous
+        .send("POST", WRITE + "&p=" + writerKey, "m v=1", "Origin", "http://other.example")
+        .is(401);
+    anonymous
+        .send(
+            "POST",
+            WRITE,
+            "m v=1",
+            "Authorization",
+            "Token " + writerKey,
+            "Sec-Fetch-Site",
+            "cross-site")
+        .is(401);
+
+    Api writer = api.as(writerKey);
+    assertThat(query(writer, "SHOW DATABASES").is(200).body())
+        .contains("[[\"relais\"],[\"home\"]]");
+    query(writer, "SHOW DATABASES; SELECT * FROM m").is(403);
+    query(writer, "SHOW SERIES").is(403);
+  }
+
+  @Test
+  void creating_a_database_needs_an_administrator_and_changes_no_rule() {
+    String before = api.get("/api/v1/rules").content().findValues("definition").toString();
+
+    assertThat(query(api.as(writerKey), "CREATE DATABASE home WITH DURATION 1d").is(200).body())
+        .doesNotContain("error");
+    query(api.as(writerKey), "CREATE DATABASE other").is(403);
+    api.get("/query?q=CREATE+DATABASE+other").is(405);
+    for (String name : List.of("plant", "Home")) {
+      assertThat(query(api, "CREATE DATABASE " + name).body()).contains("the name is in use");
+    }
+    query(api, "CREATE DATABASE relais").is(400);
+    query(api, "CREATE DATABASE \"a.b\"").is(400);
+    assertThat(
+            api.put(
+                    "/api/v1/rules/other",
+                    Api.json("{'database': true, 'filter': 'a', 'tags': ['b']}"))
+                .is(400)
+                .body())
+        .contains("filter", "tags");
+    assertThat(api.get("/api/v1/rules").content().findValues("definition")).hasToString(before);
+
+    assertThat(
+            query(api, "CREATE DATABASE other WITH NAME autogen; SHOW RETENTION POLICIES ON other")
+                .is(200)
+                .body())
+        .contains("[\"autogen\",\"0s\"");
+    write("/write?db=other", "m v=1 1").is(204);
+  }
+
+  private String createKey(String name, String role, String... scopes) {
+    String list = scopes.length == 0 ? "null" : "['" + String.join("', '", scopes) + "']";
+    return api.post(
+            "/api/v1/keys",
+            Api.json("{'name': '%s', 'role': '%s', 'scopes': %s}".formatted(name, role, list)))
+        .is(201)
+        .text("key");
+  }
+
+  private Api.Answer write(String path, String lines) {
+    return api.as(writerKey).post(path, lines);
+  }
+
+  private static Api.Answer query(Api caller, String query) {
+    return caller.send("POST", "/query?db=home&q=" + URLEncoder.encode(query, UTF_8), null);
+  }
+
+  /// In chunks, like Telegraf.
+  private int sendGzip(byte[] body) throws IOException, InterruptedException {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + relais.api().getPort() + WRITE))
+            .header("Authorization", "Token " + writerKey)
+            .header("Content-Encoding", "gzip")
+            .POST(HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))
+            .build();
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
+  }
+}
