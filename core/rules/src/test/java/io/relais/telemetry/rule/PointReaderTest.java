@@ -56,20 +56,14 @@ class PointReaderTest {
     assertThat(Rule.of("r", "/a/{b}/+/{field}/#").topicFilter()).isEqualTo("/a/+/+/+/#");
   }
 
+  @Test
+  void the_empty_filter_of_a_database_matches_no_topic() {
+    assertThat(List.of("", "/", "a")).noneMatch(new NamedFilter("")::matches);
+  }
+
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "",
-        "$SYS/#",
-        "a/#/b",
-        "a+",
-        "a{b}",
-        "{}",
-        "{a}/{A}",
-        "{time}",
-        "{topic}/+",
-        "a\0"
-      })
+      strings = {"$SYS/#", "a/#/b", "a+", "a{b}", "{}", "{a}/{A}", "{time}", "{topic}/+", "a\0"})
   void invalid_filters_are_refused(String filter) {
     assertThatThrownBy(() -> new NamedFilter(filter)).isInstanceOf(IllegalArgumentException.class);
   }

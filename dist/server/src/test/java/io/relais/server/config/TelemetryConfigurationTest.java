@@ -133,6 +133,10 @@ class TelemetryConfigurationTest {
       rules: {a.b: {filter: a}}                         | rules.a.b is not a valid name
       rules: {a: {filter: a}, A: {filter: a}}           | rules.A is not unique
       rules: [a]                                        | rules is a list
+      rules: {a: {filter: ""}}                          | rules.a.filter is missing
+      rules: {a: {retention: 1d}}                       | rules.a.filter is missing
+      rules: {a: {database: true, format: csv}}         | rules.a.format does not apply to a database
+      rules: {Relais: {database: true}}                 | rules.Relais is reserved
       rules: {a: {filter: $SYS}}                        | rules.a.filter must not start with $
       rules: {a: {filter: a, to: []}}                   | rules.a.to is empty
       rules: {a: {filter: a, to: [db]}}                 | rules.a.to needs the sink 'db'
