@@ -17,12 +17,14 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /// `CREATE DATABASE` and `/write`, with their credentials and limits.
 class DatabaseWritesTest {
@@ -107,6 +109,20 @@ class DatabaseWritesTest {
 
     assertThat(sendGzip(lines.toByteArray())).isEqualTo(413);
     assertThat(query(api, "SHOW MEASUREMENTS").body()).doesNotContain("series");
+  }
+
+  @Test
+  void a_paused_history_asks_the_writer_to_try_again(@TempDir Path data) {
+    try (var full =
+            EmbeddedRelais.start(
+                "store=disk",
+                "data=" + data,
+                "limits.disk-reserve-bytes=1000000GiB",
+                "telemetry.rules.home.database=true");
+        Api ofFull = Api.ready(full)) {
+      assertThat(ofFull.post(WRITE, "m v=2").is(503).text("error"))
+          .contains("the history is paused");
+    }
   }
 
   @Test

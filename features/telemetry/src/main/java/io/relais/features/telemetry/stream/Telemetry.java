@@ -424,6 +424,9 @@ public final class Telemetry implements AutoCloseable {
   /// @param unitNanos the precision of the timestamps
   public WriteResult write(String database, InputStream lines, long unitNanos)
       throws IOException, InterruptedException {
+    if (history.keptPointsMillis(database) == 0) {
+      throw new IOException("the rule of the database is not in effect yet");
+    }
     if (!history.hasRoomFor(0)) {
       throw new IOException("the history is paused, because the disk is nearly full");
     }
