@@ -32,8 +32,6 @@ final class DatabaseFile implements PointSource {
   /// A smaller timestamp is in January 1970, and most likely not in nanoseconds.
   private static final long PLAUSIBLE_NANOS_MIN = 2_000_000_000_000_000L;
 
-  private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(UTF_8);
-
   private final Path file;
   private final WriteCheck limits;
 
@@ -96,8 +94,9 @@ final class DatabaseFile implements PointSource {
   @Override
   public void read(Taker taker) throws IOException, InterruptedException {
     try (InputStream input = new BufferedInputStream(FileText.bytes(file))) {
-      input.mark(BYTE_ORDER_MARK.length);
-      if (!Arrays.equals(input.readNBytes(BYTE_ORDER_MARK.length), BYTE_ORDER_MARK)) {
+      byte[] byteOrderMark = "\uFEFF".getBytes(UTF_8);
+      input.mark(byteOrderMark.length);
+      if (!Arrays.equals(input.readNBytes(byteOrderMark.length), byteOrderMark)) {
         input.reset();
       }
       var scanner = new LineScanner(input);
