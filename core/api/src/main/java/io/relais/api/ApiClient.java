@@ -182,10 +182,10 @@ public final class ApiClient implements AutoCloseable {
   private JsonNode upload(String method, String path, HttpRequest.BodyPublisher file)
       throws IOException {
     // The node responds when it has processed the file, which may be compressed twentyfold.
-    Duration patience = LONG_TIMEOUT.plusSeconds(file.contentLength() / (32 << 10));
+    Duration uploadTimeout = LONG_TIMEOUT.plusSeconds(file.contentLength() / (32 << 10));
     HttpResponse<byte[]> response =
         send(
-            request(method, path, null).method(method, file).timeout(patience).build(),
+            request(method, path, null).method(method, file).timeout(uploadTimeout).build(),
             BodyHandlers.ofByteArray());
     if (response.statusCode() >= 300) {
       throw failure(response.statusCode(), response.body());

@@ -43,7 +43,7 @@ public interface Snapshot {
     void accept(int group, Area area);
   }
 
-  /// Those of the rules that are not databases.
+  /// The measurements of all rules that are not databases.
   List<Measurement> measurements();
 
   /// The InfluxDB measurements of a database, each with only its own series, tags and fields. The

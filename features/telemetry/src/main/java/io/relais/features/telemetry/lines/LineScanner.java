@@ -75,7 +75,8 @@ public final class LineScanner {
     for (; next >= 0 && (next != '\n' || isQuoted); next = read()) {
       append(next);
       if (isEscaped || next == '\\') {
-        isEscaped = !isEscaped;
+        // As in the parser, a backslash escapes another backslash only in a string.
+        isEscaped = next == '\\' && !(isEscaped && isQuoted);
       } else if (next == '"' && isInValue) {
         isQuoted = !isQuoted;
       } else if (next == ' ') {

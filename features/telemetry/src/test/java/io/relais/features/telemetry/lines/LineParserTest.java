@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -132,5 +133,43 @@ class LineParserTest {
     assertThat(entry.isFull()).isTrue();
     assertThat(WrittenLines.read(entry.take(), new SeriesKeyCache(0))).hasSize(3).isEqualTo(points);
     assertThat(points.getFirst().timeNanos()).isEqualTo(2_000);
+  }
+
+  @Test
+  void every_accepted_line_has_the_same_meaning_in_a_stream_entry() throws IOException, Unreadable {
+    var random = new Random(1);
+    List<String> parts =
+        List.of(
+            "a", "a", "\\", "\\\\", " ", " ", ",", "=", "\"", "=\"", "=1", " v=1", "\n", "\r", "#");
+    int accepted = 0;
+    for (int i = 0; i < 100_000; i++) {
+      String text =
+          random
+              .ints(random.nextInt(2, 9), 0, parts.size())
+              .mapToObj(parts::get)
+              .collect(joining());
+      var scanner = new LineScanner(new ByteArrayInputStream(text.getBytes(UTF_8)));
+      var parser = new LineParser(keys, 1, 7);
+      var entry = new WrittenLines(1 << 20);
+      List<Point> points = new ArrayList<>();
+      while (scanner.next()) {
+        Optional<Point> point =
+            scanner.isComment() ? Optional.empty() : parseIfValid(parser, scanner);
+        point.ifPresent(valid -> entry.add(scanner, parser, valid.timeNanos()));
+        point.ifPresent(points::add);
+      }
+      accepted += points.size();
+
+      assertThat(WrittenLines.read(entry.take(), keys)).as(text).isEqualTo(points);
+    }
+    assertThat(accepted).isGreaterThan(2_000);
+  }
+
+  private static Optional<Point> parseIfValid(LineParser parser, LineScanner scanner) {
+    try {
+      return Optional.of(parser.parse(scanner));
+    } catch (InvalidLineException _) {
+      return Optional.empty();
+    }
   }
 }
