@@ -18,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -73,6 +74,25 @@ class DatabaseWritesTest {
     soon(() -> assertThat(api.get("/query?q=SHOW+MEASUREMENTS").body()).contains("[[\"plant\"]]"));
     assertThat(sql(api, "SELECT count(*) FROM plant")).isEqualTo("[[1]]");
     assertThat(sendGzip(Arrays.copyOf(lines.toByteArray(), 30))).isEqualTo(400);
+  }
+
+  @Test
+  void a_new_alarm_learns_the_current_values_behind_forecasts() {
+    long inAnHour = Instant.now().plusSeconds(3_600).getEpochSecond();
+    query(api, "CREATE DATABASE other").is(200);
+    write(
+            "/write?db=other&precision=s",
+            "m,id=hot t=42\nm,id=hot t=10 %1$d\nm,id=ok t=20\nm,id=ok t=50 %1$d"
+                .formatted(inAnHour))
+        .is(204);
+
+    api.put(
+            "/api/v1/rules/other",
+            Api.json("{'database': true, 'alarms': [{'name': 'warm', 'field': 't', 'above': 30}]}"))
+        .is(204);
+
+    soon(() -> assertThat(api.get("/api/v1/alarms").body()).contains("t is 42"));
+    assertThat(api.get("/api/v1/alarms").body()).doesNotContain("id:ok");
   }
 
   @Test

@@ -36,6 +36,7 @@ class FromInfluxDbTest {
       light.a\\ b,domain=light\\,\\=x state="unavailable",on=true,count=9007199254740993i 1600000000000000000
       lock state=1,note="two
       lines",empty="",number="12" 1600000000000000000
+      lock forecast=1 9000000000000000000
       mixed changed=1.5 1500000000000000000
       mixed changed="text" 1600000000000000000
       mixed changed=3i 1700000000000000000
@@ -84,8 +85,8 @@ class FromInfluxDbTest {
 
       assertThat(output)
           .containsSubsequence(
-              "Exported 2537 points of 6 measurements",
-              "Imported 2537 points",
+              "Exported 2538 points of 6 measurements",
+              "Imported 2538 points",
               "Both servers have 5043 values in 6 measurements");
       for (String query :
           List.of(

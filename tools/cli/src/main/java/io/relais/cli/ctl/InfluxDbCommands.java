@@ -150,7 +150,7 @@ final class InfluxDbCommands implements Callable<Integer> {
       name = "compare",
       mixinStandardHelpOptions = true,
       description =
-          "Counts the values of each measurement in InfluxDB and in Relais, up to its newest point in InfluxDB. Fails if they differ.")
+          "Counts the values of each measurement in InfluxDB and in Relais, up to its newest point in InfluxDB that is not in the future. Fails if they differ.")
   int compare(
       @Mixin ApiOptions options,
       @Mixin Source source,
@@ -192,7 +192,7 @@ final class InfluxDbCommands implements Callable<Integer> {
     options.print(counts, "measurement", "influxdb", "relais");
     if (!different.isEmpty()) {
       throw new IOException(
-          "The counts differ for %d of %d measurements: %.500s. If InfluxDB has got points since the export, export and import again"
+          "The counts differ for %d of %d measurements: %.500s. If InfluxDB has more, export and import again. If Relais has more, a writer has sent it further points for the same time range"
               .formatted(different.size(), counts.size(), String.join(", ", different)));
     }
     options.say("Both servers have %d values in %d measurements".formatted(total, counts.size()));

@@ -104,24 +104,29 @@ public final class InfluxDatabase {
     return points[0];
   }
 
+  /// Leaves out points in the future, because the range would then include the points that Relais
+  /// has received since the switch.
   public Count count(String measurement) throws IOException {
     List<Field> fields = fields(measurement);
-    long values = 0;
+    List<String> parts = fields.isEmpty() ? List.of() : parts(measurement, fields);
     long newestNanos = 0;
-    for (String part : fields.isEmpty() ? List.<String>of() : parts(measurement, fields)) {
-      for (JsonNode row :
-          server.rows(
-              select(fields, Field::reference, measurement)
-                  + " WHERE "
-                  + part
-                  + " ORDER BY time DESC LIMIT 1")) {
+    for (String part : parts) {
+      String query =
+          "%s WHERE %s AND time <= now() ORDER BY time DESC LIMIT 1"
+              .formatted(select(fields, Field::reference, measurement), part);
+      for (JsonNode row : server.rows(query)) {
         newestNanos = Math.max(newestNanos, row.get(0).longValue());
       }
-      for (JsonNode row :
-          server.rows(
-              select(fields, field -> "count(" + field.reference() + ")", measurement)
-                  + " WHERE "
-                  + part)) {
+    }
+    long values = 0;
+    for (String part : parts) {
+      String query =
+          "%s WHERE %s AND time <= %d"
+              .formatted(
+                  select(fields, field -> "count(" + field.reference() + ")", measurement),
+                  part,
+                  newestNanos);
+      for (JsonNode row : server.rows(query)) {
         values += row.valueStream().skip(1).mapToLong(count -> count.asLong(0)).sum();
       }
     }

@@ -124,8 +124,7 @@ public final class Telemetry implements AutoCloseable {
     historyFollower.schedule.setWriteInterval(this::commitInterval);
     tails = new StreamTails(store, keeper.ownHistory());
     alarms =
-        new ValueAlarms(
-            history.queries()::measurements, store::logTimeMillis, this::alarmLagMillis, clock);
+        new ValueAlarms(new StoredPast(history), store::logTimeMillis, this::alarmLagMillis, clock);
     alarmFollower =
         new Follower(
             new Follower.Task(

@@ -20,6 +20,7 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -61,6 +62,12 @@ final class ValueAlarms implements Sink {
 
   interface Past {
     List<Measurement> measurements() throws IOException;
+
+    /// For each number whose latest value is after a time, its last value up to that time.
+    default List<Point> hiddenByForecasts(Measurement database, long futureNanos)
+        throws IOException {
+      return List.of();
+    }
   }
 
   private record Key(String rule, String filter, Rule.Condition condition) {
@@ -82,7 +89,7 @@ final class ValueAlarms implements Sink {
     long seenMillis;
     long arrivalMillis; // of its newest point, in calendar time
     long pointNanos;
-    long currentPointMillis; // when its last point arrived that was not in the future
+    long currentPointMillis; // the time of its newest point that was not in the future
     boolean hasFutureValue;
     double value; // the last one beyond a threshold
     long beyondSinceMillis = NEVER;
@@ -138,50 +145,63 @@ final class ValueAlarms implements Sink {
 
   @Override
   public void maintain() throws IOException {
-    if (needsPast()) {
-      learn(past.measurements());
+    List<Key> unknown = keysWithoutPast();
+    if (unknown.isEmpty()) {
+      return;
     }
+    List<Measurement> measurements = past.measurements();
+    Map<Measurement, List<Point>> hidden = new HashMap<>();
+    for (Measurement measurement : measurements) {
+      if (unknown.stream()
+          .anyMatch(key -> key.isOfDatabase() && key.rule.equalsIgnoreCase(measurement.name()))) {
+        hidden.put(
+            measurement,
+            past.hiddenByForecasts(
+                measurement, TimeUnit.MILLISECONDS.toNanos(clock.millis() + FUTURE_MILLIS)));
+      }
+    }
+    learn(unknown, measurements, hidden);
   }
 
-  private synchronized boolean needsPast() {
-    return watches.values().stream().anyMatch(watch -> !watch.knowsPast);
+  private synchronized List<Key> keysWithoutPast() {
+    return watches.entrySet().stream()
+        .filter(entry -> !entry.getValue().knowsPast)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
-  private synchronized void learn(List<Measurement> measurements) {
-    watches.forEach(
-        (key, watch) -> {
-          if (watch.knowsPast) {
-            return;
-          }
-          for (Measurement measurement : measurements) {
-            if (measurement.name().equalsIgnoreCase(key.rule)) {
-              var filter = new NamedFilter(key.filter);
-              measurement.series().values().stream()
-                  .filter(series -> filter.fits(series.tags()))
-                  .forEach(series -> learn(key, watch, series));
-            }
-          }
-          watch.knowsPast = true;
-        });
+  private synchronized void learn(
+      List<Key> keys, List<Measurement> measurements, Map<Measurement, List<Point>> hidden) {
+    for (Key key : keys) {
+      Watch watch = watches.get(key);
+      if (watch == null) {
+        continue; // the condition was removed meanwhile
+      }
+      for (Measurement measurement : measurements) {
+        if (measurement.name().equalsIgnoreCase(key.rule)) {
+          hidden.getOrDefault(measurement, List.of()).forEach(point -> learn(key, watch, point));
+          var filter = new NamedFilter(key.filter);
+          measurement.series().values().stream()
+              .filter(series -> filter.fits(series.tags()))
+              .forEach(series -> learn(key, watch, series));
+        }
+      }
+      watch.knowsPast = true;
+    }
   }
 
   private void learn(Key key, Watch watch, Series series) {
-    long wall = clock.millis();
     SortedMap<String, String> tags = series.tags();
     for (Series.Value value : series.latest()) {
-      long age = Math.max(0, wall - TimeUnit.NANOSECONDS.toMillis(value.timeNanos()));
-      if (key.isOfDatabase() && isInFuture(value.timeNanos(), wall)) {
-        continue; // it hides the current value, which the next point will bring
-      }
       var field = new Point.Field(value.column().name(), value.number(), value.text());
-      see(
-          key,
-          watch,
-          new Point(value.timeNanos(), tags, List.of(field)),
-          wall,
-          wall - age,
-          steadyMillis.getAsLong() - age);
+      learn(key, watch, new Point(value.timeNanos(), tags, List.of(field)));
     }
+  }
+
+  private void learn(Key key, Watch watch, Point point) {
+    long wall = clock.millis();
+    long age = Math.max(0, wall - TimeUnit.NANOSECONDS.toMillis(point.timeNanos()));
+    see(key, watch, point, wall, wall - age, steadyMillis.getAsLong() - age);
   }
 
   @Override
@@ -257,14 +277,15 @@ final class ValueAlarms implements Sink {
 
   /// Also forgets a forecast that was judged, once a current point arrives.
   private static boolean isForecast(Watched series, Point point, long latestMillis) {
-    if (isInFuture(point.timeNanos(), latestMillis)) {
+    long pointMillis = TimeUnit.NANOSECONDS.toMillis(point.timeNanos());
+    if (pointMillis > latestMillis + FUTURE_MILLIS) {
       boolean isIgnored =
           series.currentPointMillis != 0
               && latestMillis - series.currentPointMillis < FORECAST_IGNORED_MILLIS;
       series.hasFutureValue |= !isIgnored;
       return isIgnored;
     }
-    series.currentPointMillis = latestMillis;
+    series.currentPointMillis = Math.max(series.currentPointMillis, pointMillis);
     if (series.hasFutureValue) {
       series.hasFutureValue = false;
       series.pointNanos = 0;
@@ -272,10 +293,6 @@ final class ValueAlarms implements Sink {
       series.isUntold = false;
     }
     return false;
-  }
-
-  private static boolean isInFuture(long timeNanos, long nowMillis) {
-    return TimeUnit.NANOSECONDS.toMillis(timeNanos) > nowMillis + FUTURE_MILLIS;
   }
 
   /// Whether an alarm is raised, and the value has not returned by the hysteresis.
