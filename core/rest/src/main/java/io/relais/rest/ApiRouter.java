@@ -214,7 +214,9 @@ public final class ApiRouter implements WebServer.Handler {
             endpoint,
             caller,
             FormParameters.of(exchange, new byte[0]),
-            body.read(exchange));
+            body.read(
+                exchange.getRequestBody(),
+                exchange.getRequestHeaders().getFirst("Content-Encoding")));
       }
       return;
     }

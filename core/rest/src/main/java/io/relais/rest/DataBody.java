@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.control.ApiException;
-import io.relais.rest.http.Exchange;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /// The body of a request to a [ForeignEndpoint] that takes data. It is read and decompressed
 /// completely first, so that a truncated or oversized request changes nothing, and a slow client
@@ -36,17 +37,23 @@ final class DataBody implements AutoCloseable {
     this.budget = budget;
   }
 
-  InputStream read(Exchange exchange) throws IOException {
-    String encoding =
-        requireNonNullElse(exchange.getRequestHeaders().getFirst("Content-Encoding"), "identity");
-    if (encoding.equalsIgnoreCase("identity")) {
-      return readPieces(exchange.getRequestBody());
+  /// @param encoding the header `Content-Encoding`
+  InputStream read(InputStream body, @Nullable String encoding) throws IOException {
+    if (encoding == null || encoding.equalsIgnoreCase("identity")) {
+      return readPieces(body);
     }
     if (!encoding.equalsIgnoreCase("gzip")) {
       throw ApiException.badRequest(
           "The content encoding '" + encoding + "' is not supported; use gzip or none");
     }
-    InputStream compressed = readPieces(exchange.getRequestBody());
+    InputStream compressed =
+        new FilterInputStream(readPieces(body)) {
+          /// Java 21 looks for the next member of a gzip body only if bytes are available.
+          @Override
+          public int available() {
+            return 1;
+          }
+        };
     try (var plain = new GZIPInputStream(compressed, 8 << 10)) {
       return readPieces(plain);
     } catch (ZipException | EOFException e) {
