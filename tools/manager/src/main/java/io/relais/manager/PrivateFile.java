@@ -65,6 +65,7 @@ public final class PrivateFile {
             "." + target.getFileName(),
             ".new",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    fresh.toFile().deleteOnExit(); // a signal skips the finally block
     try {
       try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
         content.writeTo(Channels.newOutputStream(channel));
