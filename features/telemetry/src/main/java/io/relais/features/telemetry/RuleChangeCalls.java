@@ -177,7 +177,17 @@ public final class RuleChangeCalls implements DeviceRuleEditor {
   }
 
   private void put(Call call) {
-    put(call, call.path("name"), RuleDefinitions.setting(call.body(RuleDefinition.class)));
+    String name = call.path("name");
+    RuleDefinition definition = call.body(RuleDefinition.class);
+    for (Rule rule : telemetry.settings().rules()) {
+      if (rule.name().equals(name)
+          && rule.isDatabase() != Boolean.TRUE.equals(definition.database())) {
+        throw ApiException.conflict(
+            "The rule '%s' is %s, and cannot change its kind; choose another name, or delete it first"
+                .formatted(name, rule.isDatabase() ? "a database" : "not a database"));
+      }
+    }
+    put(call, name, RuleDefinitions.setting(definition));
   }
 
   /// Creates or replaces a rule, for a caller who may do that.

@@ -210,6 +210,10 @@ class DatabaseWritesTest {
                 .is(400)
                 .body())
         .contains("filter", "tags");
+    assertThat(api.put("/api/v1/rules/home", Api.json("{'filter': 'a'}")).is(409).body())
+        .contains("is a database");
+    assertThat(api.put("/api/v1/rules/plant", Api.json("{'database': true}")).is(409).body())
+        .contains("is not a database");
     assertThat(api.get("/api/v1/rules").content().findValues("definition")).hasToString(before);
 
     assertThat(
