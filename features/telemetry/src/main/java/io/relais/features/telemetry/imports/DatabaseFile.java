@@ -34,6 +34,7 @@ final class DatabaseFile implements PointSource {
 
   private final Path file;
   private final WriteCheck limits;
+  private boolean mayHaveSplitPoints;
 
   DatabaseFile(Path file, WriteCheck limits) {
     this.file = file;
@@ -76,6 +77,10 @@ final class DatabaseFile implements PointSource {
                         name, fields.get(name), found.contains("floats") ? "floats" : "integers"));
           }
         });
+    if (mayHaveSplitPoints) {
+      findings.note(
+          "The lines of some points are far apart in the file, so these points count once for each field. They are stored once; check the values with 'relais ctl influxdb compare'.");
+    }
     HistoryImport summary = findings.summary(UTF_8, "the timestamp, in nanoseconds", "UTC", fields);
     Instant newest = requireNonNull(summary.reading()).to();
     if (newest != null && newest.isBefore(Instant.EPOCH.plusNanos(PLAUSIBLE_NANOS_MIN))) {
@@ -112,7 +117,7 @@ final class DatabaseFile implements PointSource {
     }
   }
 
-  private static void readLines(LineScanner scanner, Taker taker)
+  private void readLines(LineScanner scanner, Taker taker)
       throws IOException, InterruptedException, InvalidLineException, Unreadable {
     // An export is sorted by series, so the smallest cache is enough.
     var parser = new LineParser(new SeriesKeyCache(0), 1, LineParser.NO_TIME);
@@ -138,5 +143,6 @@ final class DatabaseFile implements PointSource {
       }
     }
     points.flush();
+    mayHaveSplitPoints = points.mayHaveSplitPoints();
   }
 }

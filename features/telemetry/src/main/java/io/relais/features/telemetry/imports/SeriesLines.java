@@ -4,6 +4,7 @@ import io.relais.spi.Point;
 import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,16 +25,23 @@ final class SeriesLines {
   private final Map<Long, Pending> byTime = new LinkedHashMap<>();
   private SortedMap<String, String> tags = new TreeMap<>();
   private long bytes;
+  private long newestFlushedNanos = Long.MIN_VALUE; // in the current series
+  private boolean mayHaveSplitPoints;
 
   SeriesLines(PointSource.Taker taker) {
     this.taker = taker;
   }
 
   void add(Point point, long lineNumber) throws IOException, InterruptedException {
-    if (bytes > BYTES_MAX || !point.tags().equals(tags)) {
+    if (!point.tags().equals(tags)) {
       flush();
       tags = point.tags();
+      newestFlushedNanos = Long.MIN_VALUE;
+    } else if (bytes > BYTES_MAX) {
+      newestFlushedNanos = Math.max(newestFlushedNanos, Collections.max(byTime.keySet()));
+      flush();
     }
+    mayHaveSplitPoints |= point.timeNanos() <= newestFlushedNanos;
     Pending pending = byTime.get(point.timeNanos());
     if (pending == null) {
       pending = new Pending(lineNumber, new ArrayList<>());
@@ -44,6 +52,12 @@ final class SeriesLines {
       pending.fields.add(field);
       bytes += 60 + (field.text() == null ? 0 : 40 + 2L * field.text().length());
     }
+  }
+
+  /// Whether a series that did not fit went back in time, so that the taker may have got the fields
+  /// of a point separately.
+  boolean mayHaveSplitPoints() {
+    return mayHaveSplitPoints;
   }
 
   /// Call this after the last line.

@@ -1,0 +1,127 @@
+package io.relais.features.telemetry.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.api.HistoryImport;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.WriteCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DatabaseFileTest {
+  private static final long NANOS = 1_772_366_400_000_000_000L;
+
+  @TempDir Path folder;
+  private final List<Point> points = new ArrayList<>();
+
+  /// Has no room for the field `extra`.
+  private static final class Limits implements WriteCheck {
+    @Override
+    public @Nullable String check(Point point) {
+      return point.fields().stream().anyMatch(field -> field.name().equals("extra"))
+          ? "too many fields"
+          : null;
+    }
+
+    @Override
+    public boolean hasGrown() {
+      return false;
+    }
+  }
+
+  @Test
+  void the_lines_for_each_field_of_a_series_become_one_point() throws Exception {
+    HistoryImport result =
+        check(
+            """
+            \uFEFF# DDL
+            CREATE DATABASE home WITH NAME autogen
+            # DML
+            # CONTEXT-DATABASE:home
+            power,id=a amps=1 T0
+            power,id=a amps=2 T1
+            power,id=a volts=230 T0
+            power,id=a amps=3 T0
+            power,id=b amps=4 T0
+            """);
+
+    assertThat(result.points()).isEqualTo(3);
+    assertThat(result.reading().notes()).isEmpty();
+    assertThat(points.getFirst().tags()).isEqualTo(Map.of("_measurement", "power", "id", "a"));
+    assertThat(points.getFirst().fields())
+        .containsExactly(new Point.Field("amps", 3, null), new Point.Field("volts", 230, null));
+  }
+
+  @Test
+  void a_series_that_exceeds_the_buffer_keeps_every_value_and_the_count_gets_a_note()
+      throws Exception {
+    var lines = new StringBuilder();
+    for (String field : List.of("amps", "volts")) {
+      for (int i = 0; i < 100_000; i++) {
+        lines.append("power ").append(field).append("=1 ").append(NANOS + i).append('\n');
+      }
+    }
+
+    HistoryImport result = check(lines.toString());
+
+    assertThat(points.stream().mapToInt(point -> point.fields().size()).sum()).isEqualTo(200_000);
+    assertThat(result.reading().notes()).singleElement().asString().contains("once for each field");
+  }
+
+  @Test
+  void a_long_series_with_one_line_per_point_has_an_exact_count() throws Exception {
+    var lines = new StringBuilder();
+    for (int i = 0; i < 100_000; i++) {
+      lines.append("power amps=1,volts=2 ").append(NANOS + i).append('\n');
+    }
+
+    HistoryImport result = check(lines.toString());
+
+    assertThat(result.points()).isEqualTo(100_000);
+    assertThat(result.reading().notes()).isEmpty();
+  }
+
+  @Test
+  void numeric_types_that_will_be_converted_are_reported() throws Exception {
+    assertThat(check("a v=1i T0\nb v=1.5 T0\nc v=\"off\" T0").reading().notes())
+        .singleElement()
+        .asString()
+        .contains("v has floats and integers and strings", "become floats");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          m v=1 T0;name,time,v | Line 2 is not line protocol
+          m v=1 T0;m v=2 | Line 2: It has no timestamp
+          m v=1 T0;m extra=1 T1;n v=1 T0 | Line 2: too many fields
+          m v=1 1772366400 | Export them in nanoseconds
+          ;# CONTEXT-DATABASE:a;m v=1 T0;# CONTEXT-DATABASE:b;m v=1 T0 | has both a and b
+          """)
+  void a_wrong_file_is_refused_with_the_reason(String lines, String reason) {
+    assertThatThrownBy(() -> check(lines.replace(';', '\n')))
+        .isInstanceOf(QueryFailure.class)
+        .hasMessageContainingAll(reason, "Nothing was imported");
+  }
+
+  private HistoryImport check(String lines) throws IOException, InterruptedException {
+    Path file =
+        Files.writeString(
+            folder.resolve("export.lp"),
+            lines.replace(" T0", " " + NANOS).replace(" T1", " " + (NANOS + 1)));
+    return new DatabaseFile(file, new Limits()).check(points::add);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.relais.cli.influxdb;
+
+import org.jspecify.annotations.NullMarked;
