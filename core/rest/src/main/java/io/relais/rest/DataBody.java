@@ -48,7 +48,7 @@ final class DataBody implements AutoCloseable {
     }
     InputStream compressed =
         new FilterInputStream(readPieces(body)) {
-          /// Java 21 looks for the next member of a gzip body only if bytes are available.
+          /// Early updates of Java 21 look for the next gzip member only if bytes are available.
           @Override
           public int available() {
             return 1;
