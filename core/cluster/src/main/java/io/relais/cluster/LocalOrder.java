@@ -36,6 +36,7 @@ final class LocalOrder implements Order {
   private final SyncSchedule syncSchedule;
 
   // Used only by the applier.
+  private final ArrayDeque<Request> batch = new ArrayDeque<>();
   private final List<Request> answers = new ArrayList<>();
   private final List<Request> unsynced = new ArrayList<>(); // to be answered with the next sync
 
@@ -110,32 +111,52 @@ final class LocalOrder implements Order {
 
   @Override
   public void run(Closing closing) {
-    var batch = new ArrayDeque<Request>();
     while (true) {
-      boolean last = closing.isUnderWay();
-      requests.answerDeferred(state);
-      if (batch.isEmpty()) {
-        requests.gather(batch, BATCH_BYTES);
-      }
-      long now = own.logTimeMillis();
-      space.poll(now);
-      reclaimer.poll(now);
-      boolean idle = batch.isEmpty() && state.nextDueMillis() > now && !state.hasGarbage();
-      if (!idle) {
-        apply(batch, now);
-      } else if (now >= syncSchedule.dueMillis() || (last && syncSchedule.isPending())) {
-        sync(now);
-      } else if (last) {
-        return;
-      } else {
-        requests.await(idleNanos(now));
+      boolean isClosing = closing.isUnderWay();
+      if (!step(isClosing)) {
+        if (isClosing) {
+          return;
+        }
+        requests.await(pauseNanos());
       }
     }
   }
 
-  private long idleNanos(long now) {
-    long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.dueMillis());
-    return TimeUnit.MILLISECONDS.toNanos(Math.clamp(dueMillis - now, 1, IDLE_MILLIS_MAX));
+  /// One step of [#run]. It applies at most one batch, and never waits for requests.
+  ///
+  /// @return false if there was nothing to do
+  boolean step(boolean isClosing) {
+    requests.answerDeferred(state);
+    long now = own.logTimeMillis();
+    boolean lingers = !isClosing && syncSchedule.isLingering(now);
+    requests.setPolling(lingers);
+    if (Requests.areOnlyAcknowledgements(batch)) {
+      requests.gather(batch, BATCH_BYTES);
+    }
+    space.poll(now);
+    reclaimer.poll(now);
+    boolean isSyncDue = now >= syncSchedule.dueMillis();
+    boolean isBatchDue =
+        lingers && !isSyncDue ? !Requests.areOnlyAcknowledgements(batch) : !batch.isEmpty();
+    if (isBatchDue || state.nextDueMillis() <= now || state.hasGarbage()) {
+      apply(now);
+      return true;
+    }
+    if (isSyncDue || (isClosing && syncSchedule.isPending())) {
+      sync(now);
+      return true;
+    }
+    if (!lingers) {
+      syncSchedule.endLinger();
+    }
+    return false;
+  }
+
+  /// The time until the next step, unless a request wakes the applier.
+  long pauseNanos() {
+    long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.wakeMillis());
+    return TimeUnit.MILLISECONDS.toNanos(
+        Math.clamp(dueMillis - own.logTimeMillis(), 1, IDLE_MILLIS_MAX));
   }
 
   private void sync(long now) {
@@ -151,7 +172,7 @@ final class LocalOrder implements Order {
 
   /// Applies requests until the batch is large enough for a write. The rest stays for the next
   /// batch.
-  private void apply(ArrayDeque<Request> batch, long now) {
+  private void apply(long now) {
     long before = state.position();
     state.beginBatch(own.clock.millis());
     boolean awaited = own.applyWhatIsDue(now);
@@ -166,6 +187,9 @@ final class LocalOrder implements Order {
         }
       }
       awaited |= request.isAwaited() && !canWaitForInterval(request);
+      if (request.isAcknowledgement()) {
+        syncSchedule.onAcknowledgement();
+      }
       applied.add(request);
     }
     boolean hasChanged = state.position() != before;
@@ -177,6 +201,10 @@ final class LocalOrder implements Order {
       sync(now);
     } else if (hasChanged) {
       state.commitLater(own.clock.millis());
+    }
+    if (awaited && state.sizes().queuedMessages() > 0) {
+      syncSchedule.beginLinger(own.logTimeMillis());
+      requests.setPolling(true);
     }
     requests.ask(applied, state);
     for (Request request : applied) {

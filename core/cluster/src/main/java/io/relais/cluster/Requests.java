@@ -45,6 +45,7 @@ final class Requests {
   private final PageReads pages = new PageReads(this::wake);
   private volatile @Nullable Thread applier;
   private volatile boolean isWoken; // waiting for a lock can consume the permit of `unpark`
+  private volatile boolean isPolling;
 
   /// Sets the thread to wake when requests arrive.
   void arriveAt(Thread thread) {
@@ -57,12 +58,32 @@ final class Requests {
     LockSupport.unpark(applier);
   }
 
+  /// Whether [#await] would return at once.
+  boolean isWoken() {
+    return isWoken;
+  }
+
   /// Waits for requests, but not longer than this. Called by the applier.
   void await(long nanos) {
-    if (!isWoken) {
+    if (!isWoken()) {
       LockSupport.parkNanos(this, nanos);
     }
     isWoken = false;
+  }
+
+  /// While the applier polls, [acknowledgements][Request#isAcknowledgement] do not wake it. It must
+  /// call [#gather] after it has stopped polling.
+  void setPolling(boolean polls) {
+    isPolling = polls;
+  }
+
+  static boolean areOnlyAcknowledgements(Collection<Request> requests) {
+    for (Request request : requests) {
+      if (!request.isAcknowledgement()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Whether a message was submitted and is not applied yet. Any thread.
@@ -198,6 +219,12 @@ final class Requests {
     /// Whether a client waits until this is on disk.
     abstract boolean isAwaited();
 
+    /// Whether it only removes messages that subscribers have finished, so that nobody notices a
+    /// delay of a few milliseconds.
+    boolean isAcknowledgement() {
+      return false;
+    }
+
     /// Runs on the loop.
     abstract void answer();
 
@@ -248,6 +275,12 @@ final class Requests {
     @Override
     boolean isAwaited() {
       return awaited;
+    }
+
+    @Override
+    boolean isAcknowledgement() {
+      return !awaited
+          && (command instanceof Command.Acknowledge || command instanceof Command.RemoveShared);
     }
 
     @Override
@@ -491,8 +524,11 @@ final class Requests {
       count(batch, 1);
       offeredInTurn = 0;
       submittedInTurn = 0;
+      boolean canWait = areOnlyAcknowledgements(batch);
       arrived.add(batch);
-      wake();
+      if (!canWait || !isPolling) { // read after the add, so that a last poll finds the batch
+        wake();
+      }
     }
 
     @Override

@@ -18,6 +18,7 @@ final class SyncSchedule {
   private long lastSyncMillis;
   private boolean hasUnsyncedWrites;
   private long outcomesDueMillis = NEVER;
+  private long lingerEndMillis = NEVER;
 
   /// Whether nothing depends on this command being on disk, so that its outcome can leave as soon
   /// as it is written.
@@ -49,7 +50,32 @@ final class SyncSchedule {
     outcomesDueMillis = Math.min(outcomesDueMillis, nowMillis + SHORTEST.toMillis());
   }
 
+  /// Subscribers are about to get stored messages. For [#SHORTEST], their acknowledgements wait for
+  /// the next batch, so that they need no write of their own. The next sync ends this period.
+  void beginLinger(long nowMillis) {
+    lingerEndMillis = nowMillis + SHORTEST.toMillis();
+  }
+
+  void endLinger() {
+    lingerEndMillis = NEVER;
+  }
+
+  boolean isLingering(long nowMillis) {
+    return lingerEndMillis != NEVER && nowMillis < lingerEndMillis;
+  }
+
+  /// An acknowledgement was applied. If it may have lingered, that time counts toward its sync.
+  void onAcknowledgement() {
+    outcomesDueMillis = Math.min(outcomesDueMillis, lingerEndMillis);
+  }
+
+  /// When the applier must run again, even if nobody wakes it.
+  long wakeMillis() {
+    return Math.min(dueMillis(), lingerEndMillis);
+  }
+
   void onSync(long nowMillis) {
+    endLinger();
     lastSyncMillis = nowMillis;
     hasUnsyncedWrites = false;
     outcomesDueMillis = NEVER;
