@@ -24,6 +24,12 @@ public final class DeviceMemory {
   private static final int REFUSALS_EACH_SECOND = 50;
   private static final long TABLE_BYTES_OF_NODE_MAX = 8 << 20;
 
+  /// Adding a sample to a table touches much memory, which is cheaper for many samples at once.
+  private static final int PENDING_SAMPLES_MAX = 64;
+
+  private record Sample(Client client, DeviceFacts.Value value) {}
+
+  private final List<Sample> pending = new ArrayList<>();
   private final FairTable refusedLogins;
   private final FairTable userVisits;
   private final FairTable userMessages;
@@ -77,7 +83,17 @@ public final class DeviceMemory {
             nowMillis,
             Arrays.copyOfRange(array, start, start + kept),
             length);
-    addMessage(client, List.of(value), null);
+    pending.add(new Sample(client, value));
+    if (pending.size() == PENDING_SAMPLES_MAX) {
+      addPendingSamples();
+    }
+  }
+
+  private void addPendingSamples() {
+    for (Sample sample : pending) {
+      addMessage(sample.client, List.of(sample.value), null);
+    }
+    pending.clear();
   }
 
   public boolean wantsRefusedMessage() {
@@ -109,12 +125,14 @@ public final class DeviceMemory {
   }
 
   public void onLeft(Client client, DeviceFacts.Visit visit) {
+    addPendingSamples();
     FairTable table = client.username() == null ? anonymousVisits : userVisits;
     table.add(client.network(), DeviceFacts.of(client.clientId(), visit));
   }
 
   /// Nobody will use this client ID again. Only a refusal stays, under [#UNNAMED].
   public void onUnnamedLeft(Client client) {
+    addPendingSamples();
     FairTable table = client.username() == null ? anonymousMessages : userMessages;
     List<DeviceFacts> facts = table.get(client.clientId()).toList();
     forget(client.clientId());
@@ -128,16 +146,19 @@ public final class DeviceMemory {
   }
 
   public void forget(String clientId) {
+    addPendingSamples();
     tables.forEach(table -> table.remove(clientId));
   }
 
   /// There can be several parts for each client ID.
   public List<DeviceFacts> of(List<String> clientIds) {
+    addPendingSamples();
     return tables.stream().flatMap(table -> clientIds.stream().flatMap(table::get)).toList();
   }
 
   /// The same for all client IDs.
   public List<DeviceFacts> all() {
+    addPendingSamples();
     List<DeviceFacts> all = new ArrayList<>();
     tables.forEach(table -> table.copyTo(all));
     return all;

@@ -89,6 +89,17 @@ class DeviceMemoryTest {
     assertThat(four.looksDuplicate(121_000)).isFalse();
   }
 
+  @Test
+  void the_newest_sample_is_visible_at_once_and_does_not_return_after_its_client_is_forgotten() {
+    memory.onValue(client("kept", null, 1), 1, "t", new byte[1], 0, 1);
+    assertThat(memory.of(List.of("kept"))).hasSize(1);
+
+    memory.onValue(client("forgotten", null, 1), 2, "t", new byte[1], 0, 1);
+    memory.forget("forgotten");
+
+    assertThat(memory.all()).extracting(DeviceFacts::clientId).containsExactly("kept");
+  }
+
   private static DeviceFacts.Visit takeover(long millis) {
     return visit(millis, "session-taken-over");
   }
