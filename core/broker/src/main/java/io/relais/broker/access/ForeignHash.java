@@ -5,8 +5,6 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// A password hash of mosquitto_passwd. `$6$salt$hash` is SHA-512 of password and salt.
@@ -110,16 +108,7 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
   }
 
   private static byte[] derived(String password, byte[] salt, int iterations) {
-    var given = new PBEKeySpec(password.toCharArray(), salt, iterations, HASH_BYTES * Byte.SIZE);
-    try {
-      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
-          .generateSecret(given)
-          .getEncoded();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JVM has PBKDF2", e);
-    } finally {
-      given.clearPassword();
-    }
+    return Pbkdf2Sha512.derive(password.getBytes(StandardCharsets.UTF_8), salt, iterations);
   }
 
   @Override
