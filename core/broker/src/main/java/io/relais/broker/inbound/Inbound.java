@@ -17,6 +17,7 @@ import io.relais.broker.routing.ChosenMembers;
 import io.relais.broker.routing.Delivery;
 import io.relais.broker.routing.Distributor;
 import io.relais.broker.routing.Route;
+import io.relais.broker.routing.Router;
 import io.relais.broker.tenant.MountedMessages;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.trace.TracedPublish;
@@ -459,6 +460,16 @@ public final class Inbound {
   // ---- sending
 
   private void publish(Delivery delivery, Route route, int packetId) {
+    if (delivery.retain()) {
+      loop.onRetained();
+      Router router = distributor.router();
+      publishOn(router.isValid(route) ? route : router.renewed(route), delivery, packetId);
+    } else {
+      publishOn(route, delivery, packetId);
+    }
+  }
+
+  private void publishOn(Route route, Delivery delivery, int packetId) {
     boolean isComplete = paths.isComplete(delivery.qos(), route);
     if (paths.wouldOvertake(delivery, route, isComplete)) {
       Message waiting = delivery.message();

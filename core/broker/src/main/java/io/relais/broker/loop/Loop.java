@@ -16,6 +16,7 @@ import io.relais.storage.DropReason;
 import io.relais.storage.Message;
 import io.relais.storage.Outcome;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -85,6 +86,7 @@ public final class Loop {
   private @Nullable DropReason lastDrop;
   private volatile @Nullable ControlCharacterUse controlCharacters;
   private boolean armed;
+  private volatile boolean hasRetainedInTurn;
   private volatile boolean waitsForRelief;
   private boolean isReliefScheduled;
   private int acksToTime;
@@ -299,27 +301,40 @@ public final class Loop {
     }
   }
 
-  /// Runs a task on this loop after all loops have sent the store everything that they have routed
-  /// so far. If a message was routed before a new subscription, it is then already among the
-  /// retained messages.
-  public void afterAllSubmitted(Runnable then) {
-    if (all.size() == 1) {
+  /// Call this before the route of a retained message is checked for the last time. A loop that
+  /// adds a subscription then either changes that route, or waits in [#afterRetainedSubmitted].
+  public void onRetained() {
+    if (!hasRetainedInTurn) {
+      hasRetainedInTurn = true;
+      arm();
+    }
+  }
+
+  /// Runs a task on this loop after all loops have sent the store the retained messages that they
+  /// have routed so far. If such a message was routed before a new subscription, a read then finds
+  /// it in the store. Loops without such messages are not woken.
+  public void afterRetainedSubmitted(Runnable then) {
+    List<Loop> routing = new ArrayList<>(0);
+    for (Loop other : all) {
+      if (other != this && other.hasRetainedInTurn) {
+        routing.add(other);
+      }
+    }
+    if (routing.isEmpty()) {
       then.run();
       return;
     }
-    var left = new AtomicInteger(all.size() - 1);
-    for (Loop other : all) {
-      if (other != this) {
-        other
-            .eventLoop()
-            .execute(
-                () -> {
-                  other.flushLane();
-                  if (left.decrementAndGet() == 0) {
-                    eventLoop.execute(then);
-                  }
-                });
-      }
+    var left = new AtomicInteger(routing.size());
+    for (Loop other : routing) {
+      other
+          .eventLoop()
+          .execute(
+              () -> {
+                other.flushLane();
+                if (left.decrementAndGet() == 0) {
+                  eventLoop.execute(then);
+                }
+              });
     }
   }
 
@@ -339,6 +354,9 @@ public final class Loop {
       requireNonNull(handOffs).deliverOwn();
       flush(acknowledging);
       flushLane();
+      if (hasRetainedInTurn) { // the write would cost a memory fence in each turn
+        hasRetainedInTurn = false;
+      }
       requireNonNull(handOffs).endTurn();
     } catch (RuntimeException e) { // must not prevent the rest of the turn
       LOG.error("Messages from one event loop iteration were lost because of an internal error", e);

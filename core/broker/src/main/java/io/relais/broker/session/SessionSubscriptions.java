@@ -191,7 +191,7 @@ public final class SessionSubscriptions {
     remote.afterCatchingUp(
         loop,
         () ->
-            loop.afterAllSubmitted(
+            loop.afterRetainedSubmitted(
                 () ->
                     wanted.forEach(
                         same -> loop.lane().readRetained(same.filter().filter(), null, 1, found))));
@@ -368,7 +368,7 @@ public final class SessionSubscriptions {
           done.accept(reasons);
           withRetained.forEach(this::sendSystemValues);
         };
-    loop.afterAllSubmitted(
+    loop.afterRetainedSubmitted(
         () -> {
           if (session.isOpen()) {
             outbound.retained().begin(withRetained, this::has, answer);

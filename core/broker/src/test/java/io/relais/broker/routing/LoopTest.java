@@ -20,6 +20,7 @@ import io.relais.storage.Message;
 import io.relais.storage.table.HeapTables;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -118,6 +119,21 @@ class LoopTest {
     channel.runPendingTasks();
 
     assertThat(bus.sent).isEqualTo(1);
+  }
+
+  @Test
+  void a_subscription_waits_only_for_a_loop_that_is_routing_a_retained_message() {
+    List<String> subscribed = new ArrayList<>();
+    first.loop().afterRetainedSubmitted(() -> subscribed.add("before"));
+    assertThat(channel.hasPendingTasks()).isFalse();
+
+    second.loop().onRetained();
+    first.loop().afterRetainedSubmitted(() -> subscribed.add("during"));
+    assertThat(subscribed).containsExactly("before");
+
+    channel.runPendingTasks();
+    first.loop().afterRetainedSubmitted(() -> subscribed.add("after"));
+    assertThat(subscribed).containsExactly("before", "during", "after");
   }
 
   @Test
