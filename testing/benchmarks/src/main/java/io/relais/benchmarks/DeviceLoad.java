@@ -14,14 +14,19 @@ record DeviceLoad(String name, Variant variant, String options) {
   static final List<DeviceLoad> ALL = all();
 
   enum Variant {
-    PLAIN("", ""),
-    TLS("-tls", " --tls"),
-    PERSISTENT("-persistent", " --persist");
+    PLAIN("", "", ""),
+    TLS("-tls", " --tls", ""),
+    PERSISTENT("-persistent", " --persist", ""),
+    // Relais then starts 3 and 15 event loops, which share the real cores.
+    CORES_4("-4cores", "", "-XX:ActiveProcessorCount=4"),
+    CORES_16("-16cores", "", "-XX:ActiveProcessorCount=16");
 
     final String suffix;
+    final String jvmOption;
     private final String option;
 
-    Variant(String suffix, String option) {
+    Variant(String suffix, String option, String jvmOption) {
+      this.jvmOption = jvmOption;
       this.suffix = suffix;
       this.option = option;
     }

@@ -33,8 +33,8 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
       """
       testing/benchmarks/devices [OPTION]...
       Many clients that each send or receive one message per second. Relais and mosquitto alternate.
-        --loads A,B    pairs, fanout or shared, then -1k or -5k, then optionally -tls or -persistent;
-                       or all (default %s)
+        --loads A,B    pairs, fanout or shared, then -1k or -5k, then optionally -tls, -persistent,
+                       -4cores or -16cores; or all (default %s)
         --states A,B   cold, warm (default: both)
         --rounds N     default 5
         --seconds N    measured time of each load (default 8)
@@ -96,6 +96,15 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
       throws IOException, InterruptedException {
     Variant variant = loads.getFirst().variant();
     Launched listening = bench.listening(broker, variant.needs());
+    if (listening instanceof Relais relais) {
+      listening =
+          new Relais(
+              relais.name(),
+              relais.launcher(),
+              relais.settings(),
+              relais.jvmOptions() + " " + variant.jvmOption,
+              relais.environment());
+    }
     Path logs = seat.resolveSibling(seat.getFileName() + ".load");
     try (var running = RunningBroker.start(listening, seat, Pinning.NONE, bench.children())) {
       if (isWarm && broker instanceof Relais) { // mosquitto compiles nothing at run time

@@ -28,8 +28,8 @@ final class Regressions {
 
         --only A,B    scenarios of testing/benchmarks/run; idle; fleet-LOAD with a load of
                       testing/benchmarks/fleet; cluster, or cluster-PART with a part of
-                      testing/benchmarks/rabbitmq; devices-LOAD with a cold load of
-                      testing/benchmarks/devices
+                      testing/benchmarks/rabbitmq; devices-LOAD or warm-LOAD with a cold or
+                      warm load of testing/benchmarks/devices
                       (default %s)
         --rounds N    default 3, the least that gives a verdict
         --seconds S   measured time of a timed load (default 2)
@@ -102,12 +102,12 @@ final class Regressions {
         trials.put(
             name,
             Fleet.trial(bench, devices, Options.someOf("fleet-", rest, Fleet.LOADS).getFirst()));
-      } else if (name.startsWith("devices-")) {
+      } else if (name.startsWith("devices-") || name.startsWith("warm-")) {
         trials.putAll(
             DeviceTrial.plan(
                 bench,
                 DeviceLoad.choose("devices-", rest),
-                List.of("cold"),
+                List.of(name.startsWith("warm-") ? "warm" : "cold"),
                 DeviceTrial.USUAL_SECONDS));
       } else if (name.equals("cluster")) {
         ofCluster.addAll(ClusterTrial.PARTS);
