@@ -72,7 +72,7 @@ public final class Packages {
         echo "$0" >VERSION
         printf %s "$1" >bin/relais
         chmod +x bin/relais
-        for part in lib native relais.aot relais.jar runtime share; do ln -s "$2/$part" .; done
+        for part in cluster.aot lib native relais.aot relais.jar runtime share; do ln -s "$2/$part" .; done
         tar -czf "$3" -C .. relais
         """;
     Commands.run("sh", "-ec", script, version, read("bin/relais"), unpacked, file.toString());

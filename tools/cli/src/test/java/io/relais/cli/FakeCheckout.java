@@ -52,6 +52,7 @@ final class FakeCheckout {
             "dist/packaging/commit",
             "dist/packaging/memory",
             "dist/packaging/collector",
+            "dist/packaging/clustered",
             "dist/packaging/train",
             "dist/packaging/jvm.options",
             "testing/system-tests/run",

@@ -183,6 +183,9 @@ class ArchiveTest {
           .filteredOn(line -> line.matches(".*/lib[^/]*(rocksdb|duckdb|netty)[^/]*\\.so.*"))
           .anyMatch(line -> line.contains("duckdb"))
           .allMatch(line -> line.contains("/full home/relais/native/"));
+      assertThat(Path.of("/proc/" + full.pid() + "/maps"))
+          .content()
+          .contains("/relais/cluster.aot");
       assertThat(full.output() + small.output()).doesNotContain("NoClassDefFound", "[aot");
     }
   }
