@@ -1,19 +1,16 @@
 package io.relais.rest;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.relais.broker.access.ByteBudget;
 import io.relais.broker.control.ApiException;
+import io.relais.formats.GzipInput;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -46,19 +43,10 @@ final class DataBody implements AutoCloseable {
       throw ApiException.badRequest(
           "The content encoding '" + encoding + "' is not supported; use gzip or none");
     }
-    InputStream compressed =
-        new FilterInputStream(readPieces(body)) {
-          /// Early updates of Java 21 look for the next gzip member only if bytes are available.
-          @Override
-          public int available() {
-            return 1;
-          }
-        };
-    try (var plain = new GZIPInputStream(compressed, 8 << 10)) {
+    try (var plain = new GzipInput(readPieces(body))) {
       return readPieces(plain);
     } catch (ZipException | EOFException e) {
-      throw ApiException.badRequest(
-          "The body is not valid gzip: " + requireNonNullElse(e.getMessage(), "it is incomplete"));
+      throw ApiException.badRequest("The body is not valid gzip: " + e.getMessage());
     }
   }
 

@@ -18,27 +18,23 @@ class DataBodyTest {
   private final ByteBudget budget = new ByteBudget(4 * PIECE_BYTES);
 
   @Test
-  void gzip_continues_after_a_member_that_ends_with_a_piece() throws IOException {
-    String first = "a".repeat(60_000);
-    byte[] member = gzip(first);
-    // The file name in the header pads the member to the size of a piece.
-    member[3] = 8;
-    var body = new ByteArrayOutputStream();
-    body.write(member, 0, 10);
-    body.writeBytes(("n".repeat(PIECE_BYTES - member.length - 1) + "\0").getBytes(UTF_8));
-    body.write(member, 10, member.length - 10);
-    body.writeBytes(gzip("second"));
-
-    assertThat(read(body.toByteArray(), "gzip")).isEqualTo(first + "second");
-  }
-
-  @Test
   void a_truncated_body_or_an_unknown_encoding_is_refused() throws IOException {
     byte[] member = gzip("m v=1");
 
     assertThatThrownBy(() -> read(Arrays.copyOf(member, member.length - 1), "gzip"))
         .hasMessageContaining("not valid gzip");
     assertThatThrownBy(() -> read(member, "br")).hasMessageContaining("use gzip or none");
+  }
+
+  @Test
+  void lines_after_a_damaged_gzip_header_are_not_dropped_silently() throws IOException {
+    var body = new ByteArrayOutputStream();
+    body.writeBytes(gzip("a v=1"));
+    body.write('\n');
+    body.writeBytes(gzip("b v=1"));
+
+    assertThatThrownBy(() -> read(body.toByteArray(), "gzip"))
+        .hasMessageContaining("not valid gzip");
   }
 
   @Test

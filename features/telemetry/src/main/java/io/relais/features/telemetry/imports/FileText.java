@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.imports;
 
+import io.relais.formats.GzipInput;
 import io.relais.formats.SavedText;
 import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.rule.Unreadable;
@@ -13,7 +14,6 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /// The text of a file, which can be compressed with gzip. It is UTF-8, UTF-16 or Windows-1252.
@@ -50,9 +50,7 @@ final class FileText extends Reader {
     try (InputStream start = Files.newInputStream(file)) {
       isGzip = start.read() == 0x1F && start.read() == 0x8B;
     }
-    return isGzip
-        ? new GZIPInputStream(Files.newInputStream(file), 64 << 10)
-        : Files.newInputStream(file);
+    return isGzip ? new GzipInput(Files.newInputStream(file)) : Files.newInputStream(file);
   }
 
   static Charset charset(Path file) throws IOException {
