@@ -349,7 +349,11 @@ final class Requests {
   }
 
   private static long bytesOf(List<Message> messages) {
-    return messages.stream().mapToLong(Message::bytes).sum();
+    long bytes = 0;
+    for (Message message : messages) {
+      bytes += message.bytes();
+    }
+    return bytes;
   }
 
   private static long bytesOfEntries(List<QueueEntry> entries) {

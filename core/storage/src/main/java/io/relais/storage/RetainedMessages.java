@@ -8,6 +8,7 @@ import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.Cursor;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -292,6 +293,9 @@ public final class RetainedMessages {
 
   /// See [State#readRetained(List, int)].
   List<State.RetainedPage> read(List<RetainedQuery> queries, int limit) {
+    if (count == 0) { // a cursor for each filter would cost more than the subscriptions
+      return Collections.nCopies(queries.size(), State.RetainedPage.EMPTY);
+    }
     var room = new Room(limit, SHARED_PAGE_BYTES_MAX);
     List<State.RetainedPage> pages = new ArrayList<>();
     for (RetainedQuery query : queries) {
