@@ -11,7 +11,6 @@ import io.relais.cluster.peer.Receipt;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -38,8 +37,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -479,7 +482,7 @@ class RaftLogTest {
 
   @Test
   @ResourceLock("heap")
-  void entries_that_a_slow_node_has_not_applied_wait_on_its_disk() {
+  void entries_that_a_slow_node_has_not_applied_wait_on_its_disk() throws JMException {
     closeAll();
     logs.clear();
     election = Duration.ofSeconds(5); // longer than the pauses of a busy machine
@@ -496,18 +499,28 @@ class RaftLogTest {
     }
     await(() -> log(slow).status().committed() == log(leader).status().committed());
 
-    long behindBytes = usedHeapBytes();
+    long behindBytes = liveArrayBytes();
     stuck = "";
     await(() -> entries(slow).contains("e39"));
 
-    assertThat(behindBytes - usedHeapBytes()).isLessThan(32 << 20);
+    assertThat(behindBytes - liveArrayBytes()).isLessThan(32 << 20);
     assertThat(entries(slow)).isEqualTo(entries(leader));
   }
 
-  private static long usedHeapBytes() {
-    MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-    memory.gc();
-    return memory.getHeapMemoryUsage().getUsed();
+  /// The size of all reachable byte arrays. Tests run with `DisableExplicitGC`, which a class
+  /// histogram ignores.
+  private static long liveArrayBytes() throws JMException {
+    String histogram =
+        (String)
+            ManagementFactory.getPlatformMBeanServer()
+                .invoke(
+                    new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                    "gcClassHistogram",
+                    new Object[] {new String[0]},
+                    new String[] {String[].class.getName()});
+    Matcher row = Pattern.compile("(\\d+) +\\[B ").matcher(histogram);
+    assertThat(row.find()).as("a row for byte arrays").isTrue();
+    return Long.parseLong(row.group(1));
   }
 
   @ParameterizedTest
