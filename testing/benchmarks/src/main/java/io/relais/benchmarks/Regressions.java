@@ -103,12 +103,13 @@ final class Regressions {
             name,
             Fleet.trial(bench, devices, Options.someOf("fleet-", rest, Fleet.LOADS).getFirst()));
       } else if (name.startsWith("devices-") || name.startsWith("warm-")) {
-        trials.putAll(
-            DeviceTrial.plan(
-                bench,
-                DeviceLoad.choose("devices-", rest),
-                List.of(name.startsWith("warm-") ? "warm" : "cold"),
-                DeviceTrial.USUAL_SECONDS));
+        String state = name.startsWith("warm-") ? "warm" : "cold";
+        for (DeviceLoad load : DeviceLoad.choose("devices-", rest)) {
+          trials.put(
+              state + "-" + load.name(),
+              new DeviceTrial(
+                  bench, List.of(load), state.equals("warm"), DeviceTrial.USUAL_SECONDS));
+        }
       } else if (name.equals("cluster")) {
         ofCluster.addAll(ClusterTrial.PARTS);
       } else if (name.startsWith("cluster-")) {
