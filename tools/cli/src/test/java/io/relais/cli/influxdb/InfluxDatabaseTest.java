@@ -1,6 +1,7 @@
 package io.relais.cli.influxdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -130,7 +131,8 @@ class InfluxDatabaseTest {
       }
       String prefix =
           responsesByPrefix.keySet().stream().filter(query::startsWith).findFirst().orElseThrow();
-      byte[] response = responsesByPrefix.get(prefix).replace('\'', '"').getBytes(UTF_8);
+      byte[] response =
+          requireNonNull(responsesByPrefix.get(prefix)).replace('\'', '"').getBytes(UTF_8);
       exchange.sendResponseHeaders(200, response.length);
       exchange.getResponseBody().write(response);
     }

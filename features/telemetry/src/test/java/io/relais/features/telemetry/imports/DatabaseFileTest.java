@@ -1,5 +1,6 @@
 package io.relais.features.telemetry.imports;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +58,7 @@ class DatabaseFileTest {
             """);
 
     assertThat(result.points()).isEqualTo(3);
-    assertThat(result.reading().notes()).isEmpty();
+    assertThat(notes(result)).isEmpty();
     assertThat(points.getFirst().tags()).isEqualTo(Map.of("_measurement", "power", "id", "a"));
     assertThat(points.getFirst().fields())
         .containsExactly(new Point.Field("amps", 3, null), new Point.Field("volts", 230, null));
@@ -76,7 +77,7 @@ class DatabaseFileTest {
     HistoryImport result = check(lines.toString());
 
     assertThat(points.stream().mapToInt(point -> point.fields().size()).sum()).isEqualTo(200_000);
-    assertThat(result.reading().notes()).singleElement().asString().contains("once for each field");
+    assertThat(notes(result)).singleElement().asString().contains("once for each field");
   }
 
   @Test
@@ -89,12 +90,12 @@ class DatabaseFileTest {
     HistoryImport result = check(lines.toString());
 
     assertThat(result.points()).isEqualTo(100_000);
-    assertThat(result.reading().notes()).isEmpty();
+    assertThat(notes(result)).isEmpty();
   }
 
   @Test
   void numeric_types_that_will_be_converted_are_reported() throws Exception {
-    assertThat(check("a v=1i T0\nb v=1.5 T0\nc v=\"off\" T0").reading().notes())
+    assertThat(notes(check("a v=1i T0\nb v=1.5 T0\nc v=\"off\" T0")))
         .singleElement()
         .asString()
         .contains("v has floats and integers and strings", "become floats");
@@ -123,5 +124,9 @@ class DatabaseFileTest {
             folder.resolve("export.lp"),
             lines.replace(" T0", " " + NANOS).replace(" T1", " " + (NANOS + 1)));
     return new DatabaseFile(file, new Limits()).check(points::add);
+  }
+
+  private static List<String> notes(HistoryImport result) {
+    return requireNonNull(result.reading()).notes();
   }
 }
