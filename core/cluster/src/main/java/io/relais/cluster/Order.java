@@ -6,6 +6,13 @@ import org.jspecify.annotations.Nullable;
 /// Decides in which order commands are applied, and applies them. A single node does this alone,
 /// the nodes of a cluster do it together.
 interface Order {
+  /// The reason for refusing a command that needs a newer cluster format.
+  String NOT_FINALIZED =
+      "this feature is new in this version of Relais; upgrade all nodes, then run `relais ctl cluster finalize`";
+
+  /// How long commands may wait for the cluster before the node refuses new clients.
+  long SILENCE_MILLIS_MAX = 5_000;
+
   /// Called before the applier starts, on the thread that starts the store.
   ///
   /// @param limits those that hold from now on. A node that brings its own log keeps those of its

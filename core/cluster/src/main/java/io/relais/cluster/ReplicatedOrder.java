@@ -84,9 +84,9 @@ final class ReplicatedOrder implements Order {
           DropReason.TOO_LARGE,
           "Too large for an entry in the cluster's log");
 
-  private static final Outcome NOT_FINALIZED =
+  private static final Outcome TOO_NEW =
       new Outcome.Refused(
-          ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, Store.NOT_FINALIZED);
+          ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, NOT_FINALIZED);
 
   private final Clock clock;
   private final String node;
@@ -596,7 +596,7 @@ final class ReplicatedOrder implements Order {
     boolean isTooNew = CommandCodec.formatOf(entry.array()[before]) > entry.array()[0];
     if (isTooNew || entry.length() > log.entryBytesMax()) {
       entry.cut(before);
-      submission.outcome = isTooNew ? NOT_FINALIZED : TOO_LARGE;
+      submission.outcome = isTooNew ? TOO_NEW : TOO_LARGE;
       return false;
     }
     return true;
@@ -855,7 +855,7 @@ final class ReplicatedOrder implements Order {
           .formatted(leading, peers.addresses().get(leading));
     }
     long waited = silentMillis();
-    return waited < Store.SILENCE_MILLIS_MAX
+    return waited < SILENCE_MILLIS_MAX
         ? null
         : "the cluster's log, for which a change has waited %d s; check the disks and the network"
             .formatted(waited / 1_000);

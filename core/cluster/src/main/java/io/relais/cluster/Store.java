@@ -37,8 +37,7 @@ public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
   /// Why a feature is refused, see [#isFinalized].
-  public static final String NOT_FINALIZED =
-      "this feature is new in this version of Relais; upgrade all nodes, then run `relais ctl cluster finalize`";
+  public static final String NOT_FINALIZED = Order.NOT_FINALIZED;
 
   /// The default of `mqtt.sync-interval`.
   public static final ChangedDefault<Duration> SYNC_INTERVAL =
@@ -49,7 +48,7 @@ public final class Store implements AutoCloseable {
           Duration.ofSeconds(10));
 
   /// A node whose commands have waited this long for the cluster refuses new clients.
-  public static final long SILENCE_MILLIS_MAX = 5_000;
+  public static final long SILENCE_MILLIS_MAX = Order.SILENCE_MILLIS_MAX;
 
   private final String node;
   private final NodeState own;
