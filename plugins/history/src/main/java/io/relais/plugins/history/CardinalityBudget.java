@@ -23,17 +23,17 @@ final class CardinalityBudget {
   }
 
   /// Subtracts what a measurement has.
-  void take(MeasurementWriter writer) {
-    add(writer, -1);
+  void take(StoredMeasurement measurement) {
+    add(measurement, -1);
   }
 
   /// The room of one measurement, which must be [taken][#take] again after it has grown. It can
   /// have a hundredth of the series and of the heap, and a fiftieth of the columns, even if others
   /// have taken everything. A small one can have less, and its columns do not count.
-  CardinalityBudget lendTo(MeasurementWriter writer) {
-    add(writer, 1);
-    CardinalityBudget own = withGuaranteedShare(writer.measurement.tables.isShared);
-    own.take(writer);
+  CardinalityBudget lendTo(StoredMeasurement measurement) {
+    add(measurement, 1);
+    CardinalityBudget own = withGuaranteedShare(measurement.tables.isShared);
+    own.take(measurement);
     return own;
   }
 
@@ -46,9 +46,9 @@ final class CardinalityBudget {
         Math.max(heapBytes, heapBytesMax / parts));
   }
 
-  private void add(MeasurementWriter writer, long sign) {
-    series += sign * writer.measurement.series.size();
-    columns += sign * writer.measurement.budgetedColumns();
-    heapBytes += sign * writer.heapBytes;
+  private void add(StoredMeasurement measurement, long sign) {
+    series += sign * measurement.series.size();
+    columns += sign * measurement.budgetedColumns();
+    heapBytes += sign * measurement.heapBytes;
   }
 }

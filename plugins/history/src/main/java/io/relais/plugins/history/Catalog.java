@@ -208,7 +208,7 @@ final class Catalog implements AutoCloseable {
 
   CardinalityBudget room(int seriesMax, long memoryBytes, long heapBytesMax) {
     var room = new CardinalityBudget(seriesMax, memoryBytes / COLUMN_BYTES, heapBytesMax);
-    writers.values().forEach(room::take);
+    writers.values().forEach(writer -> room.take(writer.measurement));
     return room;
   }
 

@@ -122,7 +122,7 @@ public final class DuckHistory implements History, Corrections {
         () ->
             writer == null
                 ? room(catalog, settings).withGuaranteedShare(false)
-                : room(catalog, settings).lendTo(writer),
+                : room(catalog, settings).lendTo(writer.measurement),
         allowsMixedTypes);
   }
 
@@ -266,8 +266,8 @@ public final class DuckHistory implements History, Corrections {
         catalog.findOrCreate(name, retention.pointMillis(), small.contains(name));
     writer.setRetention(retention, clock);
     MeasurementWriter.Admitted admitted =
-        writer.admit(write.batch(), clock, room.lendTo(writer), write.rejections());
-    room.take(writer);
+        writer.admit(write.batch(), clock, room.lendTo(writer.measurement), write.rejections());
+    room.take(writer.measurement);
     return admitted;
   }
 

@@ -1,6 +1,5 @@
 package io.relais.plugins.history;
 
-import io.relais.plugins.history.MeasurementWriter.Row;
 import io.relais.plugins.history.StoredPoints.Moment;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;

@@ -44,8 +44,11 @@ final class Expiry {
   private record Delay(Cutoff current, Cutoff wanted, @Nullable Long dueMillis) {}
 
   private final Database database;
-  private final MeasurementWriter writer;
   private final StoredMeasurement measurement;
+  private final Retention retention;
+  private final LatestValues latest;
+  private final SummaryCache cache;
+  private final Database.Work removeEmptySeries;
   private @Nullable Cutoff finished;
   private long doneBelowMillis; // in the current round
   private long pausedUntilSteadyMillis = Long.MIN_VALUE;
@@ -54,16 +57,25 @@ final class Expiry {
   private volatile @Nullable RetentionPolicy countedRetention;
   private volatile @Nullable PendingDeletion pending;
 
-  Expiry(Database database, MeasurementWriter writer) {
+  Expiry(
+      Database database,
+      StoredMeasurement measurement,
+      Retention retention,
+      LatestValues latest,
+      SummaryCache cache,
+      Database.Work removeEmptySeries) {
     this.database = database;
-    this.writer = writer;
-    measurement = writer.measurement;
+    this.measurement = measurement;
+    this.retention = retention;
+    this.latest = latest;
+    this.cache = cache;
+    this.removeEmptySeries = removeEmptySeries;
   }
 
   /// Waits for the end of an import of old points. Its later batches would otherwise meet summaries
   /// of its earlier ones, and count as repeats or delete those summaries.
-  void onWriting(List<MeasurementWriter.Row> rows, RetentionClock clock) {
-    RetentionPolicy keeping = writer.retention.current();
+  void onWriting(List<Row> rows, RetentionClock clock) {
+    RetentionPolicy keeping = retention.current();
     if (keeping.hasLastingSummaries()) {
       var expired = new TimeRange(0, Cutoff.of(keeping, clock.millis()).points);
       if (rows.stream().filter(row -> expired.containsNanos(row.point().timeNanos())).count()
@@ -78,7 +90,7 @@ final class Expiry {
 
   /// @return false if there was nothing to do
   boolean step(RetentionClock clock) throws SQLException {
-    Cutoff cutoff = Cutoff.of(writer.retention.current(), clock.millis());
+    Cutoff cutoff = Cutoff.of(retention.current(), clock.millis());
     if (cutoff.equals(finished) || clock.steadyMillis() < pausedUntilSteadyMillis) {
       return false;
     }
@@ -120,11 +132,11 @@ final class Expiry {
       if (measurement.series.values().stream()
           .flatMap(series -> series.values().stream())
           .anyMatch(value -> summarized.containsNanos(value.timeNanos()))) {
-        writer.latest.store();
+        latest.store();
       }
     }
     measurement.delete(database, measurement.tables.points(), range.sql());
-    writer.cache.onDeleted(range, "true");
+    cache.onDeleted(range, "true");
   }
 
   private void finish(Cutoff cutoff) throws SQLException {
@@ -137,11 +149,11 @@ final class Expiry {
               "DELETE FROM relais.gaps WHERE measurement = ? AND to_millis < ?",
               measurement.id,
               cutoff.summaries);
-          writer.latest.repair(
+          latest.repair(
               measurement.series.values(),
               column -> column.kind() == Column.Kind.TEXT ? withoutPoints : withoutSummaries);
         });
-    writer.removeEmptySeries();
+    removeEmptySeries.run();
   }
 
   @Nullable PendingDeletion knownPending() {
@@ -152,13 +164,12 @@ final class Expiry {
   ///
   /// @param ofRule null: the measurement has no rule
   boolean hasCounted(@Nullable RetentionPolicy ofRule) {
-    RetentionPolicy retention = countedRetention;
-    return retention != null && (ofRule == null || ofRule.equals(retention));
+    RetentionPolicy policy = countedRetention;
+    return policy != null && (ofRule == null || ofRule.equals(policy));
   }
 
   /// Counts what only a delay keeps, if the cutoffs have moved since the last time.
   void countPending(RetentionClock clock) throws SQLException {
-    Retention retention = writer.retention;
     boolean isOfClock = clock.needsConfirmation();
     Long due = isOfClock ? null : retention.dueMillis();
     if (isOfClock || due != null) {

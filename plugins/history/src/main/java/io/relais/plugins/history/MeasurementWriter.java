@@ -33,19 +33,11 @@ final class MeasurementWriter {
 
   private static final TypeReference<TreeMap<String, String>> TAGS = new TypeReference<>() {};
 
-  /// @param isLate whether its series has a point that is as new
-  record Row(StoredSeries series, Point point, boolean isLate) {
-    Row with(List<Point.Field> fields) {
-      return new Row(series, new Point(point.timeNanos(), point.tags(), fields), isLate);
-    }
-  }
-
   final StoredMeasurement measurement;
   final Retention retention;
   final LatestValues latest;
   final SummaryCache cache;
   final Expiry expiry;
-  long heapBytes; // other threads read it only for an estimate
   private final Database database;
   private final Columns columns;
   private long stream;
@@ -63,7 +55,7 @@ final class MeasurementWriter {
     retention = new Retention(database, row);
     latest = new LatestValues(database, measurement);
     cache = new SummaryCache(database, measurement);
-    expiry = new Expiry(database, this);
+    expiry = new Expiry(database, measurement, retention, latest, cache, this::removeEmptySeries);
     stream = row.getLong("stream");
     offset = row.getLong("stream_offset");
     lastMillis = row.getLong("last_millis");
@@ -248,7 +240,7 @@ final class MeasurementWriter {
     }
     if (hasValue) {
       rows.add(new Row(series, point, isLate));
-      heapBytes += grown;
+      measurement.heapBytes += grown;
       room.heapBytes -= grown;
       if (known == null) {
         measurement.add(series);
@@ -286,9 +278,9 @@ final class MeasurementWriter {
         new Point.Field[Math.max(slots, Columns.FIELDS_MAX + Columns.TAGS_MAX)];
     var maps = new FieldMaps();
     for (Row row : rows) {
-      for (Point.Field field : row.point.fields()) {
+      for (Point.Field field : row.point().fields()) {
         Column column = columns.of(field);
-        if (column == null || !row.series.has(column)) {
+        if (column == null || !row.series().has(column)) {
           continue;
         }
         if (tables.isMapped(column)) {
@@ -297,7 +289,7 @@ final class MeasurementWriter {
           bySlot[column.slot()] = field;
         }
       }
-      to.beginRow().appendEpochNanos(row.point.timeNanos()).append(row.series.id).append(chunk);
+      to.beginRow().appendEpochNanos(row.point().timeNanos()).append(row.series().id).append(chunk);
       if (tables.isShared) {
         tables.appendShared(to, measurement.id, bySlot);
       } else {
@@ -377,6 +369,7 @@ final class MeasurementWriter {
   }
 
   void countHeap() {
-    heapBytes = measurement.series.values().stream().mapToLong(StoredSeries::heapBytes).sum();
+    measurement.heapBytes =
+        measurement.series.values().stream().mapToLong(StoredSeries::heapBytes).sum();
   }
 }

@@ -1,7 +1,6 @@
 package io.relais.plugins.history;
 
 import io.relais.plugins.history.MeasurementWriter.Admitted;
-import io.relais.plugins.history.MeasurementWriter.Row;
 import io.relais.plugins.history.StoredPoints.Moment;
 import java.sql.SQLException;
 import java.util.List;

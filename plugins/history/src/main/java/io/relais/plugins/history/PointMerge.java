@@ -2,7 +2,6 @@ package io.relais.plugins.history;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.plugins.history.MeasurementWriter.Row;
 import io.relais.plugins.history.StoredPoints.Moment;
 import io.relais.spi.Point;
 import java.sql.SQLException;

@@ -32,6 +32,9 @@ public final class StoredMeasurement implements Measurement {
   final int id;
   final Tables tables;
 
+  /// The estimated heap usage of the series. Other threads may read an outdated value.
+  long heapBytes;
+
   /// Changed only by [#add] and [#remove].
   final NavigableMap<String, StoredSeries> series = new ConcurrentSkipListMap<>();
 

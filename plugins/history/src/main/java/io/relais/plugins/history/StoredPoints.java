@@ -3,7 +3,6 @@ package io.relais.plugins.history;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
-import io.relais.plugins.history.MeasurementWriter.Row;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.ValueType;

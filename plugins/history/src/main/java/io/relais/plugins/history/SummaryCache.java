@@ -51,10 +51,10 @@ final class SummaryCache {
   }
 
   /// Call this in the transaction that stores the rows.
-  void onWritten(List<MeasurementWriter.Row> rows) throws SQLException {
+  void onWritten(List<Row> rows) throws SQLException {
     int spoiled = 0;
     long previousMillis = -1;
-    for (MeasurementWriter.Row row : rows) {
+    for (Row row : rows) {
       long millis = row.point().timeNanos() / 1_000_000;
       spoiled += millis != previousMillis && spans.removeBucketAt(millis) ? 1 : 0;
       previousMillis = millis;
