@@ -14,10 +14,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -47,70 +45,16 @@ final class Cloud {
     this.group = group;
     this.steps = steps;
     folder = files.folder().resolve("terraform");
-    known = known(files);
+    known = CloudMachines.read(files);
     terraform = new TerraformProgram(folder, steps.surroundings.terraform());
-  }
-
-  private static Path notes(GroupFiles files) {
-    return files.folder().resolve("machines.json");
-  }
-
-  private static Path key(GroupFiles files) {
-    return files.folder().resolve("ssh-key");
   }
 
   /// Whether Terraform may have created anything for this group.
   static boolean wasUsed(GroupFiles files, Group group) {
     return (group.provider().isCloud()
             && group.instances().stream().anyMatch(one -> one.host() != null))
-        || Files.exists(notes(files))
+        || Files.exists(CloudMachines.file(files))
         || Files.exists(files.folder().resolve("terraform/terraform.tfstate"));
-  }
-
-  /// The last output of the module.
-  private static JsonNode known(GroupFiles files) throws IOException {
-    try {
-      return Json.MAPPER.readTree(
-          Files.exists(notes(files)) ? Files.readString(notes(files)) : "{}");
-    } catch (JacksonException e) {
-      throw new IOException(
-          notes(files)
-              + " is damaged; replace it with the output of `terraform output -json instances`",
-          e);
-    }
-  }
-
-  /// The host key is pinned for the machine, not for its address, because clouds reuse addresses.
-  static Host host(
-      GroupFiles files,
-      Group group,
-      String name,
-      ManagerEnvironment surroundings,
-      Supplier<@Nullable String> sudoPassword)
-      throws IOException {
-    JsonNode machine = known(files).path(name);
-    if (machine.isMissingNode()) {
-      return new MissingHost();
-    }
-    List<String> options = new ArrayList<>(group.sshOptions());
-    options.addAll(
-        List.of(
-            "-i",
-            key(files).toString(),
-            "-o",
-            "IdentitiesOnly=yes",
-            "-o",
-            "StrictHostKeyChecking=accept-new",
-            "-o",
-            "CheckHostIP=no",
-            "-o",
-            "HostKeyAlias=relais-" + PackageCache.hash(id(machine))));
-    return surroundings.ssh(
-        machine.path("host").asString(""), options, files.knownHosts(), sudoPassword);
-  }
-
-  private static String id(JsonNode machine) {
-    return machine.path("id").asString("");
   }
 
   /// Whether this instance had a machine when the command began.
@@ -158,7 +102,7 @@ final class Cloud {
         giveUp(
             one.name(),
             one.address(),
-            "is not in " + notes(files) + ". Restore that folder",
+            "is not in " + CloudMachines.file(files) + ". Restore that folder",
             mayDelete,
             force);
       }
@@ -199,7 +143,7 @@ final class Cloud {
 
   private void check(String name, Predicate<String> mayDelete, boolean force) throws IOException {
     String address = known.path(name).path("address").asString("");
-    switch (plan.fate(name, id(known.path(name)))) {
+    switch (plan.fate(name, CloudMachines.id(known.path(name)))) {
       case KEPT -> {}
       case TAINTED -> lost.add(name);
       case DELETED -> {
@@ -295,8 +239,8 @@ final class Cloud {
   }
 
   private boolean answers(String name) {
-    try (Host host = host(files, group, name, steps.surroundings, () -> null)) {
-      return host.run(new Script("true", null, Installation.SHORT), false, _ -> {}).code() == 0;
+    try (Host host = CloudMachines.host(files, group, name, steps.surroundings, () -> null)) {
+      return host.run(new Script("true", null, Programs.SHORT_TIMEOUT), false, _ -> {}).code() == 0;
     } catch (IOException e) {
       steps.log(name + ": " + e.getMessage());
       return false;
@@ -354,15 +298,15 @@ final class Cloud {
   }
 
   private String publicKey() throws IOException {
-    String key = key(files).toString();
-    if (!Files.exists(key(files))) {
+    String key = CloudMachines.sshKey(files).toString();
+    if (!Files.exists(CloudMachines.sshKey(files))) {
       if (!known.isEmpty()) {
         throw new IOException(
             "The SSH key of the machines is missing. Restore %s. Or create it with ssh-keygen, run this command again, and restart the machines in the cloud's console"
                 .formatted(key));
       }
       Programs.run(
-              Installation.SHORT,
+              Programs.SHORT_TIMEOUT,
               "ssh-keygen",
               "-q",
               "-t",
@@ -376,12 +320,12 @@ final class Cloud {
           .orFail();
       Files.delete(Path.of(key + ".pub"));
     }
-    return Programs.run(Installation.SHORT, "ssh-keygen", "-y", "-f", key).orFail().strip();
+    return Programs.run(Programs.SHORT_TIMEOUT, "ssh-keygen", "-y", "-f", key).orFail().strip();
   }
 
   private void applyPlan() throws IOException {
     if (!steps.isDry) {
-      PrivateFile.replace(notes(files), known.toPrettyString());
+      PrivateFile.replace(CloudMachines.file(files), known.toPrettyString());
     }
     Steps.Action apply =
         () ->
@@ -431,7 +375,7 @@ final class Cloud {
               group.instances().stream()
                   .map(one -> machines.has(one.name()) ? on(machines.path(one.name()), one) : one)
                   .toList());
-      PrivateFile.replace(notes(files), machines.toPrettyString());
+      PrivateFile.replace(CloudMachines.file(files), machines.toPrettyString());
       return located;
     } catch (InvalidInputException e) {
       throw new IOException("The module's 'instances' output is invalid: " + e.getMessage(), e);
@@ -455,7 +399,11 @@ final class Cloud {
   /// Waits until a new machine answers SSH and has finished its setup.
   void awaitBoot(Installation one, Duration timeout) throws IOException {
     Path booted =
-        files.folder().resolve("booted-" + PackageCache.hash(id(known(files).path(one.name()))));
+        files
+            .folder()
+            .resolve(
+                "booted-"
+                    + ShortHash.of(CloudMachines.id(CloudMachines.read(files).path(one.name()))));
     if (Files.exists(booted)) {
       return;
     }

@@ -49,7 +49,7 @@ final class Deployment {
     // The last node of a cluster stays a cluster, because its data is that of one.
     clustered = fleet.all.size() > 1 || fleet.all.getFirst().seen().clustered();
     for (Installation one : fleet.all) {
-      wanted.put(one, Release.of(group, one.instance, one, clustered, secrets));
+      wanted.put(one, Release.of(group, one.instance, one.base, one.data, clustered, secrets));
     }
   }
 

@@ -212,9 +212,32 @@ public record Group(
     }
   }
 
+  /// The settings of the group, merged with the settings of one of its instances.
+  ObjectNode settingsOf(Instance instance) {
+    ObjectNode all = GroupFiles.YAML.createObjectNode();
+    merge(all, settings);
+    merge(all, instance.settings());
+    return all;
+  }
+
+  /// Sections are merged, and everything else is replaced.
+  private static void merge(ObjectNode into, @Nullable ObjectNode over) {
+    if (over == null) {
+      return;
+    }
+    over.forEachEntry(
+        (key, value) -> {
+          if (value instanceof ObjectNode upper && into.get(key) instanceof ObjectNode lower) {
+            merge(lower, upper);
+          } else {
+            into.set(key, value.deepCopy());
+          }
+        });
+  }
+
   /// Whether the settings replace the listeners of the manager.
   boolean hasOwnListeners(Instance one) {
-    return Release.settings(this, one).has("listeners");
+    return settingsOf(one).has("listeners");
   }
 
   /// Whether an instance has listeners with a certificate from the manager.

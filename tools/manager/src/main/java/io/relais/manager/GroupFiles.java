@@ -30,6 +30,9 @@ import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
 /// The file of a group, `NAME.yaml`, and the folder `NAME.d` with what the manager keeps for it.
 public record GroupFiles(Home home, String name) {
+  static final String FIRST_PASSWORD = "first-password";
+  static final String FOR_DEVICES = "devices-authority";
+  static final String BACKUP_PASSPHRASE = "backup-passphrase";
   static final String NAME = "[A-Za-z0-9][A-Za-z0-9_-]{0,39}";
   static final YAMLMapper YAML =
       YAMLMapper.builder()
@@ -70,12 +73,12 @@ public record GroupFiles(Home home, String name) {
   }
 
   public Path firstPassword() {
-    return folder().resolve(Secrets.FIRST_PASSWORD);
+    return folder().resolve(FIRST_PASSWORD);
   }
 
   /// The certificate that devices must trust.
   public Path devicesAuthority() {
-    return folder().resolve(Secrets.FOR_DEVICES + ".crt");
+    return folder().resolve(FOR_DEVICES + ".crt");
   }
 
   public Path backups() {
@@ -91,7 +94,7 @@ public record GroupFiles(Home home, String name) {
   }
 
   public Path backupPassphrase() {
-    return folder().resolve(Secrets.BACKUP_PASSPHRASE);
+    return folder().resolve(BACKUP_PASSPHRASE);
   }
 
   public Path log() {

@@ -23,7 +23,6 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Owner: any thread.
 final class Installation implements AutoCloseable {
-  static final Duration SHORT = Duration.ofMinutes(2);
   static final Duration LONG = Duration.ofMinutes(20);
 
   /// The results of [#health] that the node itself does not name.
@@ -74,7 +73,8 @@ final class Installation implements AutoCloseable {
     } else {
       host =
           group.provider().isCloud()
-              ? Cloud.host(files, group, instance.name(), surroundings, steps.dialog::sudoPassword)
+              ? CloudMachines.host(
+                  files, group, instance.name(), surroundings, steps.dialog::sudoPassword)
               : surroundings.ssh(
                   requireNonNull(instance.host()),
                   group.sshOptions(),
@@ -121,12 +121,12 @@ final class Installation implements AutoCloseable {
 
   /// Calls a function that changes nothing.
   String ask(String... call) throws IOException {
-    return run(List.of(call), null, SHORT, _ -> {});
+    return run(List.of(call), null, Programs.SHORT_TIMEOUT, _ -> {});
   }
 
   /// Calls a function, and logs its output.
   void call(String... call) throws IOException {
-    run(List.of(call), null, SHORT, log);
+    run(List.of(call), null, Programs.SHORT_TIMEOUT, log);
   }
 
   /// The same for one that downloads or copies.
@@ -166,7 +166,7 @@ final class Installation implements AutoCloseable {
     List<String> call =
         new ArrayList<>(List.of("configure", release.id(), release.packageId(), release.stamp()));
     release.files().forEach((name, text) -> call.addAll(List.of(name, text)));
-    run(call, null, SHORT, log);
+    run(call, null, Programs.SHORT_TIMEOUT, log);
   }
 
   /// A failure that quotes the end of the node's log.
@@ -240,7 +240,8 @@ final class Installation implements AutoCloseable {
       return true;
     }
     boolean owns =
-        new Script(library + "owns_port " + instance.ports().dashboard(), null, SHORT)
+        new Script(
+                library + "owns_port " + instance.ports().dashboard(), null, Programs.SHORT_TIMEOUT)
             .runOn(host, false, _ -> {})
             .equals("yes");
     trustedUntilNanos = surroundings.nanos() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);

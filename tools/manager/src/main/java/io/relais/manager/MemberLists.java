@@ -49,7 +49,8 @@ record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
     for (Group group : versions) {
       for (Instance instance : group.instances()) {
         if (instance.name().equals(node.name()) && group.packageId() != null) {
-          Release release = Release.of(group.without(removed), instance, node, true, secrets);
+          Release release =
+              Release.of(group.without(removed), instance, node.base, node.data, true, secrets);
           if (release.id().equals(node.seen().current())) {
             return release;
           }

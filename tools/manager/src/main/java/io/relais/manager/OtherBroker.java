@@ -1,16 +1,8 @@
 package io.relais.manager;
 
-import static java.util.Objects.requireNonNull;
-
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.StringJoiner;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -82,7 +74,7 @@ public enum OtherBroker {
   static String packageId(String image) throws IOException {
     String tag = IMAGE.matcher(image).replaceFirst("$2");
     return "%s-%s-%s"
-        .formatted(of(image).word(), tag.isEmpty() ? "latest" : tag, PackageCache.hash(image));
+        .formatted(of(image).word(), tag.isEmpty() ? "latest" : tag, ShortHash.of(image));
   }
 
   String word() {
@@ -91,34 +83,6 @@ public enum OtherBroker {
 
   public boolean hasDashboard() {
     return this == EMQX;
-  }
-
-  Release release(Group group, Instance instance, ObjectNode settings, Secrets secrets)
-      throws IOException {
-    Instance.Ports ports = instance.ports();
-    String listen = Objects.requireNonNullElse(group.listen(), "0.0.0.0");
-    List<Integer> used = new ArrayList<>(List.of(ports.mqtt(), ports.websocket()));
-    var published =
-        new StringJoiner("\n")
-            .add(Instance.joined(listen, ports.mqtt()) + ":1883")
-            .add(Instance.joined(listen, ports.websocket()) + ":8083");
-    if (!Set.of("0.0.0.0", "127.0.0.1").contains(listen)) {
-      published.add("127.0.0.1:" + ports.mqtt() + ":1883"); // for the health check
-    }
-    Map<String, String> files = new TreeMap<>();
-    if (hasDashboard()) {
-      published.add("127.0.0.1:" + ports.dashboard() + ":18083");
-      used.add(ports.dashboard());
-      // With the well-known default, other users of the host could run code in EMQX.
-      settings.putIfAbsent("EMQX_NODE__COOKIE", settings.stringNode(secrets.firstPassword()));
-    } else {
-      files.put("users.txt", "admin:" + secrets.firstPassword() + "\n");
-    }
-    files.put("ports.txt", published.toString());
-    files.put("settings.conf", configuration(settings));
-    String packageId = requireNonNull(group.packageId());
-    String id = PackageCache.hash(packageId + files);
-    return new Release(id, packageId, id, files, used);
   }
 
   /// The user's settings, and the defaults that they do not replace.

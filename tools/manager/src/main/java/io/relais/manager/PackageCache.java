@@ -1,22 +1,15 @@
 package io.relais.manager;
 
-import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -63,7 +56,7 @@ final class PackageCache {
     }
     String hash;
     try (InputStream in = Files.newInputStream(file)) {
-      hash = hash(in);
+      hash = ShortHash.of(in);
     }
     for (Path known : Home.list(folder)) {
       if (known.toString().endsWith("-" + hash)) {
@@ -194,7 +187,8 @@ final class PackageCache {
     return keep(
         packed(work.resolve("relais"), work),
         ownVersion,
-        hash(script + classes.stream().map(entry -> entry.toFile().lastModified()).toList()));
+        ShortHash.of(
+            script + classes.stream().map(entry -> entry.toFile().lastModified()).toList()));
   }
 
   private static Path packed(Path program, Path work) throws IOException {
@@ -209,19 +203,5 @@ final class PackageCache {
             program.getFileName().toString())
         .orFail();
     return archive;
-  }
-
-  static String hash(String text) throws IOException {
-    return hash(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  private static String hash(InputStream in) throws IOException {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-      return HexFormat.of().formatHex(digest.digest(), 0, 8);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every JDK has SHA-256", e);
-    }
   }
 }

@@ -16,7 +16,7 @@ record Preflight(GroupFiles files, Group group, PackageCache packages, String ow
   /// @return what is left for the user to check
   List<String> run(String packageId, ScalewayPlan plan) throws IOException {
     List<ObjectNode> settings =
-        group.instances().stream().map(one -> Release.settings(group, one)).distinct().toList();
+        group.instances().stream().map(group::settingsOf).distinct().toList();
     OtherBroker other = group.otherBroker();
     if (other != null) {
       settings.forEach(other::configuration);
@@ -57,7 +57,7 @@ record Preflight(GroupFiles files, Group group, PackageCache packages, String ow
             file.toString());
     check.environment().keySet().removeIf(name -> name.startsWith("RELAIS_"));
     Programs.Result said =
-        Programs.run(check, InputStream.nullInputStream(), Installation.SHORT, _ -> {});
+        Programs.run(check, InputStream.nullInputStream(), Programs.SHORT_TIMEOUT, _ -> {});
     if (said.code() != WRONG_CONFIGURATION) {
       said.orFail();
     }

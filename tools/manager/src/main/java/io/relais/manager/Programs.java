@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 
 /// Runs other programs, with a time limit.
 public final class Programs {
+  /// The timeout for programs that normally finish within seconds.
+  static final Duration SHORT_TIMEOUT = Duration.ofMinutes(2);
+
   private static final int KEPT_CHARS_MAX = 1 << 20;
   private static final int LINE_BYTES_MAX = 8_192;
   private static final int QUOTED_LINES = 12;

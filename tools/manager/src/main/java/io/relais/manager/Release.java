@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,16 +21,18 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param ports those that must be free
 record Release(
     String id, String packageId, String stamp, Map<String, String> files, List<Integer> ports) {
+  /// @param base the folder on the host that contains the releases
+  /// @param data the data directory on the host
   static Release of(
-      Group group, Instance instance, Installation at, boolean clustered, Secrets secrets)
+      Group group, Instance instance, String base, String data, boolean clustered, Secrets secrets)
       throws IOException {
     Instance.Ports ports = instance.ports();
-    ObjectNode yaml = settings(group, instance);
+    ObjectNode yaml = group.settingsOf(instance);
     OtherBroker other = group.otherBroker();
     if (other != null) {
-      return other.release(group, instance, yaml, secrets);
+      return ofOtherBroker(other, group, instance, yaml, secrets);
     }
-    yaml.put("data", at.data);
+    yaml.put("data", data);
     yaml.putObject("node").put("id", instance.name());
     boolean opensDashboard = group.dashboard() == Group.Dashboard.HTTPS;
     JsonNode adminSettings = yaml.path("admin");
@@ -82,9 +85,9 @@ record Release(
     }
     String packageId = requireNonNull(group.packageId());
     String options = Objects.requireNonNullElse(group.jvmOptions(), "");
-    String id = PackageCache.hash(packageId + yaml + options);
+    String id = ShortHash.of(packageId + yaml + options);
     Map<String, String> files = new TreeMap<>();
-    String folder = at.base + "/releases/" + id;
+    String folder = base + "/releases/" + id;
     for (ObjectNode listener : encrypted) {
       listener
           .putObject("tls")
@@ -121,7 +124,36 @@ record Release(
         "environment",
         "RELAIS_ADMIN_PASSWORD=%s\nRELAIS_JVM_OPTIONS=%s\n"
             .formatted(secrets.firstPassword(), options));
-    return new Release(id, packageId, PackageCache.hash(id + files), files, used);
+    return new Release(id, packageId, ShortHash.of(id + files), files, used);
+  }
+
+  static Release ofOtherBroker(
+      OtherBroker broker, Group group, Instance instance, ObjectNode settings, Secrets secrets)
+      throws IOException {
+    Instance.Ports ports = instance.ports();
+    String listen = Objects.requireNonNullElse(group.listen(), "0.0.0.0");
+    List<Integer> used = new ArrayList<>(List.of(ports.mqtt(), ports.websocket()));
+    var published =
+        new StringJoiner("\n")
+            .add(Instance.joined(listen, ports.mqtt()) + ":1883")
+            .add(Instance.joined(listen, ports.websocket()) + ":8083");
+    if (!Set.of("0.0.0.0", "127.0.0.1").contains(listen)) {
+      published.add("127.0.0.1:" + ports.mqtt() + ":1883"); // for the health check
+    }
+    Map<String, String> files = new TreeMap<>();
+    if (broker.hasDashboard()) {
+      published.add("127.0.0.1:" + ports.dashboard() + ":18083");
+      used.add(ports.dashboard());
+      // With the well-known default, other users of the host could run code in EMQX.
+      settings.putIfAbsent("EMQX_NODE__COOKIE", settings.stringNode(secrets.firstPassword()));
+    } else {
+      files.put("users.txt", "admin:" + secrets.firstPassword() + "\n");
+    }
+    files.put("ports.txt", published.toString());
+    files.put("settings.conf", broker.configuration(settings));
+    String packageId = requireNonNull(group.packageId());
+    String id = ShortHash.of(packageId + files);
+    return new Release(id, packageId, id, files, used);
   }
 
   private static void addCluster(ObjectNode cluster, Group group, String folder) {
@@ -132,29 +164,6 @@ record Release(
         .put("certificate", folder + "/node.crt")
         .put("key", folder + "/node.key")
         .put("ca", folder + "/authority.crt");
-  }
-
-  /// What the user has set for an instance.
-  static ObjectNode settings(Group group, Instance instance) {
-    ObjectNode all = GroupFiles.YAML.createObjectNode();
-    merge(all, group.settings());
-    merge(all, instance.settings());
-    return all;
-  }
-
-  /// Sections are merged, and everything else is replaced.
-  private static void merge(ObjectNode into, @Nullable ObjectNode over) {
-    if (over == null) {
-      return;
-    }
-    over.forEachEntry(
-        (key, value) -> {
-          if (value instanceof ObjectNode upper && into.get(key) instanceof ObjectNode lower) {
-            merge(lower, upper);
-          } else {
-            into.set(key, value.deepCopy());
-          }
-        });
   }
 
   @Override

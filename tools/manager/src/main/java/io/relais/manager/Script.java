@@ -73,7 +73,8 @@ record Script(String text, @Nullable Path input, Duration limit) {
     variables.forEach(
         (name, value) -> text.append(name).append('=').append(Programs.quoted(value)).append('\n'));
     for (String resource : resources) {
-      try (InputStream in = requireNonNull(Script.class.getResourceAsStream(resource))) {
+      try (InputStream in =
+          requireNonNull(Script.class.getResourceAsStream("/io/relais/manager/" + resource))) {
         text.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
       }
     }

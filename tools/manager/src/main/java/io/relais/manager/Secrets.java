@@ -1,5 +1,9 @@
 package io.relais.manager;
 
+import static io.relais.manager.GroupFiles.BACKUP_PASSPHRASE;
+import static io.relais.manager.GroupFiles.FIRST_PASSWORD;
+import static io.relais.manager.GroupFiles.FOR_DEVICES;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its lock. Only the manager that holds the group's lock may make one.
 final class Secrets {
-  static final String FIRST_PASSWORD = "first-password";
-  static final String FOR_DEVICES = "devices-authority";
-  static final String BACKUP_PASSPHRASE = "backup-passphrase";
   private static final String AUTHORITY = "authority";
   private static final String NEXT = "next-authority";
   private static final String OLD = "old-authority";
@@ -164,7 +165,7 @@ final class Secrets {
       String prefix, List<String> hosts) throws IOException {
     CertificateAuthority.Issued authority = devicesAuthority();
     return issueOnce(
-        prefix + PackageCache.hash(hosts.getFirst() + authority.certificatePem()),
+        prefix + ShortHash.of(hosts.getFirst() + authority.certificatePem()),
         authority,
         by -> by.issueServer(hosts));
   }

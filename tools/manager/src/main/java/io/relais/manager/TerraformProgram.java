@@ -44,7 +44,7 @@ final class TerraformProgram {
 
   static Launcher onPath() throws IOException {
     String program =
-        Programs.run(Installation.SHORT, "sh", "-c", "command -v terraform || command -v tofu")
+        Programs.run(Programs.SHORT_TIMEOUT, "sh", "-c", "command -v terraform || command -v tofu")
             .out()
             .strip();
     if (program.isEmpty()) {

@@ -249,7 +249,8 @@ final class FakeNodes {
   private void deliver(String payload, FakeHost to) {
     HttpExchange listener = listeners.get(to);
     if (to.version().equals(deafVersion)) {
-      surroundings.pause(Installation.SHORT); // nothing will come, however long the manager waits
+      surroundings.pause(
+          Programs.SHORT_TIMEOUT); // nothing will come, however long the manager waits
     } else if (listener != null) {
       try {
         listener

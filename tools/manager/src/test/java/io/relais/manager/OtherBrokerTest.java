@@ -22,12 +22,12 @@ class OtherBrokerTest {
     var files = new GroupFiles(new Home(home, home), "g");
     files.createFolder();
     Release release =
-        OtherBroker.of(image)
-            .release(
-                group,
-                new Instance("a", "root@a", "a", null, Instance.Ports.USUAL, null),
-                GroupFiles.YAML.createObjectNode().put("EMQX_NODE_NAME", "mine"),
-                new Secrets(files));
+        Release.ofOtherBroker(
+            OtherBroker.of(image),
+            group,
+            new Instance("a", "root@a", "a", null, Instance.Ports.USUAL, null),
+            GroupFiles.YAML.createObjectNode().put("EMQX_NODE_NAME", "mine"),
+            new Secrets(files));
 
     assertThat(PackageCache.version(release.packageId())).isEqualTo("emqx-5.0.9");
     assertThat(release.files().get("ports.txt"))

@@ -73,7 +73,7 @@ class ScalewayTest {
         parts.resolve("manifest.json"), "[{\"Config\":\"c\",\"RepoTags\":[\"relais:1.0\"]}]");
     Files.writeString(parts.resolve("c"), "{\"architecture\":\"arm64\"}");
     Path image = user.folder.resolve("image.tar");
-    Programs.run(Installation.SHORT, "tar", "-cf", "" + image, "-C", "" + parts, ".").orFail();
+    Programs.run(Programs.SHORT_TIMEOUT, "tar", "-cf", "" + image, "-C", "" + parts, ".").orFail();
 
     refuses(group -> group.upgrade(image), "is for arm64, but machine type PLAY2-PICO");
   }

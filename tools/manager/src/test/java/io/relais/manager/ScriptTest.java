@@ -51,7 +51,7 @@ class ScriptTest {
   }
 
   private String run(String login, String text) throws IOException {
-    return new Script(text, null, Installation.SHORT)
+    return new Script(text, null, Programs.SHORT_TIMEOUT)
         .runOn(new LoginShell(login, folder), false, lines::add);
   }
 
@@ -92,7 +92,7 @@ class ScriptTest {
     Path input = Files.writeString(folder.resolve("input"), "a package");
 
     assertThat(
-            new Script("cat", input, Installation.SHORT)
+            new Script("cat", input, Programs.SHORT_TIMEOUT)
                 .runOn(new LocalHost(folder), false, _ -> {}))
         .isEqualTo("a package");
   }

@@ -254,7 +254,7 @@ class UpgradeTest {
     user.installs("a");
     Files.writeString(Files.createDirectory(user.folder.resolve("mine")).resolve("VERSION"), "2.0");
     Path file = user.folder.resolve("mine.tar.gz");
-    Programs.run(Installation.SHORT, "tar", "-czf", "" + file, "-C", "" + user.folder, "mine")
+    Programs.run(Programs.SHORT_TIMEOUT, "tar", "-czf", "" + file, "-C", "" + user.folder, "mine")
         .orFail();
 
     user.runs(group -> group.upgrade(file));

@@ -93,7 +93,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
       Path programs = Files.createDirectories(folder.resolve("relais/runtime/bin"));
       Files.writeString(programs.resolve("java"), "\177ELF" + "\0".repeat(14) + ">\0");
       Files.writeString(programs.resolveSibling("libjvm.so"), "GLIBC_2.4\0GLIBC_2." + glibcMinor);
-      Programs.run(Installation.SHORT, "tar", "-czf", "" + archive, "-C", "" + folder, "relais")
+      Programs.run(Programs.SHORT_TIMEOUT, "tar", "-czf", "" + archive, "-C", "" + folder, "relais")
           .orFail();
     }
     return group -> group.upgrade(archive);
