@@ -7,6 +7,7 @@ import io.relais.broker.access.DecoySalts;
 import io.relais.broker.access.PasswordFile;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Rehashing;
+import io.relais.runtime.Closeables;
 import io.relais.runtime.Threads;
 import io.relais.server.config.AuthenticationConfiguration;
 import io.relais.server.config.Configuration;
@@ -85,7 +86,7 @@ final class AuthenticationSources implements AutoCloseable {
         closeables.addAll(files.values());
         return new Opened(wanted, files, following, closeables);
       } catch (IOException | RuntimeException e) {
-        Node.closeAll(closeables);
+        Closeables.closeAll(closeables);
         throw e;
       }
     }
@@ -230,7 +231,7 @@ final class AuthenticationSources implements AutoCloseable {
 
     void discard() {
       if (next != null) {
-        Node.closeAll(next.closeables);
+        Closeables.closeAll(next.closeables);
       }
     }
   }
@@ -257,13 +258,13 @@ final class AuthenticationSources implements AutoCloseable {
                     LOG.debug(
                         "Closing the previous sources immediately, because the node is stopping");
                   }
-                  Node.closeAll(old);
+                  Closeables.closeAll(old);
                 }));
   }
 
   @Override
   public void close() {
     retiring.forEach(Thread::interrupt);
-    Node.closeAll(opened.closeables);
+    Closeables.closeAll(opened.closeables);
   }
 }

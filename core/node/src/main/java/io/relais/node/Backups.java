@@ -3,10 +3,13 @@ package io.relais.node;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Json;
+import io.relais.broker.Administration;
 import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.cluster.Store;
 import io.relais.node.feature.Meters;
+import io.relais.node.secrets.Secrets;
+import io.relais.runtime.Clock;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.table.StoreFailure;
@@ -23,19 +26,28 @@ import org.jspecify.annotations.Nullable;
 public final class Backups {
   private static final String LAST = "last";
 
-  private final Node node;
+  private final Administration broker;
+  private final @Nullable Path data;
+  private final Secrets secrets;
+  private final Features features;
+  private final Clock clock;
   private final Semaphore one = new Semaphore(1);
 
-  Backups(Node node) {
-    this.node = node;
+  /// @param data the data directory, or null if the store is in memory
+  Backups(
+      Administration broker, @Nullable Path data, Secrets secrets, Features features, Clock clock) {
+    this.broker = broker;
+    this.data = data;
+    this.secrets = secrets;
+    this.features = features;
+    this.clock = clock;
   }
 
   /// @param passphrase encrypts the keys for secrets; null: the backup gets none
   /// @throws ApiException before the first byte, if there can be no backup now
   public void write(OutputStream to, boolean withHistory, @Nullable String passphrase)
       throws IOException {
-    Store store = node.broker().administration().store();
-    Path data = node.data();
+    Store store = broker.store();
     if (data == null || !store.isDurable()) {
       throw ApiException.conflict("This node stores nothing on disk (store: memory)");
     }
@@ -43,11 +55,11 @@ public final class Backups {
       throw ApiException.unavailable("Another backup is running; try again later");
     }
     try {
-      if (node.secrets().needsPurge()) {
+      if (secrets.needsPurge()) {
         store.purgeDocuments();
       }
       Backup.Lender history =
-          node.features().all(Backup.Lender.class).stream()
+          features.all(Backup.Lender.class).stream()
               .filter(unused -> withHistory)
               .findFirst()
               .orElse(reader -> reader.read(List.of()));
@@ -55,10 +67,10 @@ public final class Backups {
           data.resolve(DataDirectory.BACKUP),
           into -> checkpoint(store, into),
           history,
-          () -> Json.MAPPER.writeValueAsBytes(node.secrets().forBackup(passphrase)),
+          () -> Json.MAPPER.writeValueAsBytes(secrets.forBackup(passphrase)),
           to);
       if (store.hasQuorum()) { // otherwise its data may be old
-        times().putLater(LAST, node.clock().instant().getEpochSecond());
+        times().putLater(LAST, clock.instant().getEpochSecond());
       }
     } finally {
       one.release();
@@ -83,7 +95,7 @@ public final class Backups {
   }
 
   private DocumentCollection<Long> times() {
-    return new DocumentCollection<>(node.broker().administration(), "backups", Long.class);
+    return new DocumentCollection<>(broker, "backups", Long.class);
   }
 
   void measure(Meters meters) {

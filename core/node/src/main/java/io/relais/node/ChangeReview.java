@@ -44,7 +44,7 @@ record ChangeReview(
     TenantMembers.Plan plan = members.plan(current, next, changedUsers, allowsOrphans);
     List<TenantSettings> withData =
         access.tenancy().all().stream().filter(Tenant::hasData).map(Tenant::settings).toList();
-    MountHandover.check(withData, TenantsFeature.tenants(next, false));
+    MountHandover.check(withData, TenancySettings.tenants(next, false));
     List<String> warnings = new ArrayList<>(DataWarnings.of(current, next, withData));
     features
         .all(Feature.class)
@@ -78,7 +78,7 @@ record ChangeReview(
     List<String> warnings = new ArrayList<>(MissingListeners.warnings(rules, configuration));
     if (!configuration.tenants().isEmpty()) {
       warnings.addAll(
-          UnprefixedRules.warnings(rules, TenantsFeature.tenants(configuration, false)).values());
+          UnprefixedRules.warnings(rules, TenancySettings.tenants(configuration, false)).values());
     }
     return warnings;
   }

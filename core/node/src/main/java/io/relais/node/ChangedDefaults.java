@@ -17,14 +17,12 @@ import org.slf4j.LoggerFactory;
 /// Shows the operator which value of each [ChangedDefault] applies to this installation.
 final class ChangedDefaults {
   private static final Logger LOG = LoggerFactory.getLogger(ChangedDefaults.class);
+  static final ChangedDefault<Boolean> TENANT_EVICTION =
+      new ChangedDefault<>("limits.tenant-eviction", Generation.AFTER_1_1, false, true);
   private static final ChangedDefault<Boolean> LOG_REFUSALS =
       new ChangedDefault<>("log.refusals", Generation.AFTER_1_2, false, true);
   private static final List<ChangedDefault<?>> ALL =
-      List.of(
-          MaintenanceReasonCodes.DEFAULT,
-          Store.SYNC_INTERVAL,
-          TenantsFeature.EVICTION,
-          LOG_REFUSALS);
+      List.of(MaintenanceReasonCodes.DEFAULT, Store.SYNC_INTERVAL, TENANT_EVICTION, LOG_REFUSALS);
 
   private ChangedDefaults() {}
 

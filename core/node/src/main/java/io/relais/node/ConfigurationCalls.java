@@ -19,6 +19,7 @@ import io.relais.broker.control.FieldCheck;
 import io.relais.broker.control.Revisions;
 import io.relais.broker.control.SecretFields;
 import io.relais.node.declared.Declarable;
+import io.relais.node.secrets.Secrets;
 import io.relais.node.tenant.TenantMembers;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
@@ -29,6 +30,7 @@ import io.relais.rest.Operation;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
 import io.relais.runtime.WebService;
+import io.relais.server.config.ConfigurationSchema;
 import io.relais.server.config.SettingSecrets;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -37,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -54,28 +55,31 @@ public final class ConfigurationCalls {
   private final Revisions revisions;
   private final SettingSecrets secrets;
   private final AuditLog audit;
-  private final Supplier<Reloads> reloads;
+  private final Reloads reloads;
   private final ChangeReview review;
 
-  ConfigurationCalls(Node node, AuditLog audit) {
-    this.running = node.running();
-    this.reloads = node::reloads;
-    this.broker = node.broker().administration();
-    this.secrets = new SettingSecrets(node.schema());
+  ConfigurationCalls(
+      RunningConfiguration running,
+      Administration broker,
+      ConfigurationSchema schema,
+      Secrets storedSecrets,
+      ChangeReview review,
+      AuditLog audit) {
+    this.running = running;
+    this.reloads = new Reloads(running, review);
+    this.broker = broker;
+    this.secrets = new SettingSecrets(schema);
     this.revisions =
         new Revisions(
-            node.secrets()
-                .collection(
-                    Revisions.COLLECTION, ConfigurationRevision.class, this::replaceSecrets));
+            storedSecrets.collection(
+                Revisions.COLLECTION, ConfigurationRevision.class, this::replaceSecrets));
     this.audit = audit;
-    this.review =
-        new ChangeReview(
-            running,
-            node.tenantMembers(),
-            node.controls().rules(),
-            node.features(),
-            broker.access());
+    this.review = review;
     broker.documentChanges().follow(Revisions.COLLECTION, this::refresh);
+  }
+
+  Reloads reloads() {
+    return reloads;
   }
 
   /// Only those of the newest revision are in use.
@@ -410,10 +414,10 @@ public final class ConfigurationCalls {
       warnings = review.review(plan.configuration(), call.flag(ALLOW_ORPHANS)).warnings();
       apply(plan);
     } catch (ApiException e) {
-      reloads.get().onFailed(String.valueOf(e.getMessage()));
+      reloads.onFailed(String.valueOf(e.getMessage()));
       throw e;
     }
-    reloads.get().onApplied(warnings);
+    reloads.onApplied(warnings);
     audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
     return told(null, plan.changes(), warnings);
   }

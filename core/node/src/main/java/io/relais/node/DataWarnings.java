@@ -58,7 +58,7 @@ final class DataWarnings {
 
   private void compareTenants(List<TenantSettings> tenantsWithData) {
     Set<Mount> kept =
-        TenantsFeature.tenants(to, false).stream().map(TenantSettings::mount).collect(toSet());
+        TenancySettings.tenants(to, false).stream().map(TenantSettings::mount).collect(toSet());
     for (TenantSettings tenant : tenantsWithData) {
       if (!kept.contains(tenant.mount())) {
         warnings.add(

@@ -9,6 +9,7 @@ import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.AlarmSource;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
+import io.relais.node.feature.Stage;
 import io.relais.node.feature.Taps;
 import io.relais.node.feature.Trouble;
 import io.relais.node.secrets.Secrets;
@@ -17,7 +18,9 @@ import io.relais.runtime.Clock;
 import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,20 +30,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread.
 public final class FeatureContext {
-  /// A moment in the life of a node, besides the start and the close of its features.
-  public enum Stage {
-    /// The other nodes are linked, and the listeners open next. Features may publish from here on.
-    OPENING,
-    /// The node is about to send its clients away.
-    DRAINING,
-    /// The broker has closed, and has published its last events.
-    STOPPED
-  }
-
-  private final Node node;
+  private final FeatureHost node;
   private final Features features;
+  private final Map<Class<?>, Feature> byFactory = new HashMap<>(); // used only during startup
 
-  FeatureContext(Node node, Features features) {
+  FeatureContext(FeatureHost node, Features features) {
     this.node = node;
     this.features = features;
   }
@@ -63,7 +57,7 @@ public final class FeatureContext {
   }
 
   public Configuration configuration() {
-    return node.configuration();
+    return running().configuration();
   }
 
   public Clock clock() {
@@ -102,12 +96,12 @@ public final class FeatureContext {
 
   /// How much of the heap the node may use.
   public long memoryBytes() {
-    return node.options().memoryBytes();
+    return node.memoryBytes();
   }
 
   /// Whether the node serves the dashboard and the REST API.
   public boolean hasAdmin() {
-    return node.options().hasAdmin();
+    return node.hasAdmin();
   }
 
   /// Whether features must not contact other systems. See [Isolation].
@@ -152,8 +146,16 @@ public final class FeatureContext {
     features.on(stage, action);
   }
 
-  /// Another feature, which starts now unless it runs already, and closes after this one.
-  public <F extends Feature> F require(FeatureFactory<F> other) throws IOException {
-    return features.start(other, this);
+  /// Returns the feature of a factory, and starts it unless it is already running. A feature that
+  /// calls this method while it starts is closed before the feature that it requires.
+  public <F extends Feature> F require(FeatureFactory<F> factory) throws IOException {
+    @SuppressWarnings("unchecked") // a factory of the same class has created it
+    F feature = (F) byFactory.get(factory.getClass());
+    if (feature == null) {
+      feature = factory.start(this);
+      byFactory.put(factory.getClass(), feature);
+      features.add(feature);
+    }
+    return feature;
   }
 }

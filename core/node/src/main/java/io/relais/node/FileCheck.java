@@ -107,7 +107,8 @@ public final class FileCheck {
     if (proxy != null) {
       read("proxy.url", () -> new OutgoingProxy(proxy, loaded.sources().environment()));
     }
-    Features.onClassPath().forEach(feature -> feature.files(configuration).forEach(this::read));
+    FeatureFactories.onClassPath()
+        .forEach(feature -> feature.files(configuration).forEach(this::read));
     openExtensions(configuration);
   }
 

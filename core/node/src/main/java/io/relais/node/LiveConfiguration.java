@@ -5,9 +5,12 @@ import io.relais.api.ConfigurationKey;
 import io.relais.api.ConfigurationRevision;
 import io.relais.api.Problem.FieldError;
 import io.relais.broker.Broker;
+import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Revisions;
+import io.relais.broker.control.RewriteRules;
 import io.relais.cluster.Store;
 import io.relais.node.secrets.Keyring;
+import io.relais.node.tenant.TenantMembers;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationSchema;
 import io.relais.server.config.Effect;
@@ -15,10 +18,12 @@ import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.KnownKey;
 import io.relais.server.config.LimitsConfiguration;
 import io.relais.server.config.Loaded;
+import io.relais.server.config.LogConfiguration;
 import io.relais.server.config.Origin;
 import io.relais.server.config.Setting;
 import io.relais.server.config.SettingSecrets;
 import io.relais.server.config.Spelling;
+import io.relais.server.config.StoreKind;
 import io.relais.server.config.StoreLimitKeys;
 import io.relais.server.config.Stored;
 import io.relais.spi.SetBy;
@@ -34,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,10 +63,27 @@ final class LiveConfiguration implements RunningConfiguration {
   static final String CONFIG_REJECTED_WARNING =
       "Revision {} of the cluster-wide configuration cannot be applied to this node and has no effect here: {}";
 
+  /// The parts of the node that a change of the configuration affects.
+  ///
+  /// @param memoryBytes how much of the heap the node may use
+  /// @param onLog receives the `log` section when it has changed
+  record Parts(
+      Broker broker,
+      Listeners listeners,
+      AuthenticationSources sources,
+      Keyring keyring,
+      TenantMembers tenantMembers,
+      AccessRules rules,
+      RewriteRules rewrites,
+      Features features,
+      IsolatedCopy isolatedCopy,
+      long memoryBytes,
+      Consumer<LogConfiguration> onLog) {}
+
   private final Loaded start;
   private final ConfigurationSchema schema;
   private final Keyring keyring;
-  private final Node node;
+  private final Parts parts;
   private final Broker broker;
   private final Listeners listeners;
   private final AuthenticationSources sources;
@@ -68,17 +91,19 @@ final class LiveConfiguration implements RunningConfiguration {
   private Stored stored;
   private @Nullable String rejectionReason;
 
-  LiveConfiguration(StartupConfiguration startup, Keyring keyring, Node node, Listeners listeners) {
-    this.start = startup.loaded();
+  /// @param stored the values that the API had set when the node started
+  /// @param rejectionReason why the node has started without these values, or null if it uses them
+  LiveConfiguration(Loaded start, Stored stored, @Nullable String rejectionReason, Parts parts) {
+    this.start = start;
     this.schema = start.schema();
     this.wanted = start;
-    this.stored = startup.stored();
-    this.rejectionReason = startup.conflict();
-    this.keyring = keyring;
-    this.node = node;
-    this.broker = node.broker();
-    this.listeners = listeners;
-    this.sources = startup.sources();
+    this.stored = stored;
+    this.rejectionReason = rejectionReason;
+    this.parts = parts;
+    this.keyring = parts.keyring();
+    this.broker = parts.broker();
+    this.listeners = parts.listeners();
+    this.sources = parts.sources();
   }
 
   // ---- current values
@@ -351,7 +376,7 @@ final class LiveConfiguration implements RunningConfiguration {
     return plan(
         fromFile,
         stored(schema, broker.administration().store(), keyring),
-        () -> node.tenantMembers().record(configuration()));
+        () -> parts.tenantMembers().record(configuration()));
   }
 
   /// Does not set the limits of the store: the node that made the change has done that for all.
@@ -363,8 +388,8 @@ final class LiveConfiguration implements RunningConfiguration {
     }
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
-      change(wanted, wanted.withStored(next, node.recordedTenants()), next);
-      node.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
+      change(wanted, wanted.withStored(next, parts.isolatedCopy().recordedTenants()), next);
+      parts.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
       rejectionReason = e.getMessage();
@@ -376,7 +401,7 @@ final class LiveConfiguration implements RunningConfiguration {
       throws ConfigRejectedException {
     Loaded loaded;
     try {
-      loaded = sources.withStored(next, node.recordedTenants());
+      loaded = sources.withStored(next, parts.isolatedCopy().recordedTenants());
     } catch (InvalidConfiguration e) {
       throw new ConfigRejectedException(e);
     }
@@ -431,8 +456,8 @@ final class LiveConfiguration implements RunningConfiguration {
     // deny rules of the listener that it replaces.
     boolean holds =
         !broker.holdsClients()
-            && (node.isIsolated()
-                || !TenantsFeature.areSame(next.configuration(), base.configuration()));
+            && (parts.isolatedCopy().isIsolated()
+                || !TenancySettings.areSame(next.configuration(), base.configuration()));
     if (holds) {
       broker.holdClients(true);
     }
@@ -448,7 +473,7 @@ final class LiveConfiguration implements RunningConfiguration {
   private void putInForce(Loaded base, Loaded next, Stored nextStored) throws IOException {
     Configuration from = base.configuration();
     Configuration to = next.configuration();
-    Runnable changeFeatures = node.features().reconfigure(to);
+    Runnable changeFeatures = parts.features().reconfigure(to);
     AuthenticationSources.Prepared prepared = sources.prepare(to);
     try {
       listeners.follow(to, start.configuration());
@@ -461,14 +486,16 @@ final class LiveConfiguration implements RunningConfiguration {
     broker.change(Settings.broker(next, broker.administration().store()));
     Stores.setSyncInterval(broker.administration().store(), to);
     QueuesAndStreams.follow(to, broker.administration());
-    node.controls().rules().change(Settings.rules(to), rulesOrigin(next), node.ruleRestriction(to));
-    node.controls().rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
+    parts
+        .rules()
+        .change(Settings.rules(to), rulesOrigin(next), parts.isolatedCopy().ruleRestriction(to));
+    parts.rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
     changeFeatures.run();
     if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {
       broker.administration().measurements().setSlowLimits(Settings.slow(to));
     }
     if (!from.log().equals(to.log())) {
-      node.options().onLog().accept(to.log());
+      parts.onLog().accept(to.log());
     }
     broker.administration().store().wantLimits(storeLimits(to.limits()));
     wanted = next;
@@ -481,7 +508,8 @@ final class LiveConfiguration implements RunningConfiguration {
   }
 
   private StoreLimits storeLimits(LimitsConfiguration limits) {
-    return Settings.storeLimits(limits, node.isOnDisk(), node.options().memoryBytes());
+    return Settings.storeLimits(
+        limits, start.configuration().store() == StoreKind.DISK, parts.memoryBytes());
   }
 
   private void changeLimits(LimitsConfiguration from, LimitsConfiguration to) {

@@ -8,7 +8,6 @@ import io.relais.broker.access.BuiltInUsers;
 import io.relais.broker.access.DecoySalts;
 import io.relais.broker.access.Passwords;
 import io.relais.broker.access.Rehashing;
-import io.relais.broker.access.Rule;
 import io.relais.broker.control.AccessRules;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.DocumentStore;
@@ -17,25 +16,29 @@ import io.relais.broker.control.RewriteRules;
 import io.relais.broker.listener.ProxyTls;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.Store;
-import io.relais.node.FeatureContext.Stage;
 import io.relais.node.declared.Declarations;
 import io.relais.node.extension.NodeBroker;
 import io.relais.node.extension.Plugins;
 import io.relais.node.extension.RunningPlugins;
+import io.relais.node.feature.Stage;
 import io.relais.node.secrets.KeyExchange;
 import io.relais.node.secrets.Keyring;
 import io.relais.node.secrets.PeerKeyExchange;
 import io.relais.node.secrets.Secrets;
 import io.relais.node.tenant.MissingListeners;
 import io.relais.node.tenant.TenantMembers;
+import io.relais.rest.AuditLog;
+import io.relais.rest.CatchUp;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.http.Refusals;
 import io.relais.runtime.Clock;
+import io.relais.runtime.Closeables;
 import io.relais.runtime.WebService;
 import io.relais.server.config.ClusterConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ConfigurationSchema;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;
-import io.relais.server.config.RecordedTenants;
 import io.relais.server.config.StoreKind;
 import io.relais.server.config.TlsConfiguration;
 import io.relais.server.config.UsernameFrom;
@@ -47,7 +50,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +58,7 @@ import org.slf4j.LoggerFactory;
 /// A running node. This is the only place that creates its parts and connects them.
 ///
 /// Owner: the caller that started it, who must close it.
-public final class Node implements ListenerStatus, AutoCloseable {
+public final class Node implements FeatureHost, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
   private static final int PASSWORD_THREADS = 2;
 
@@ -68,16 +70,15 @@ public final class Node implements ListenerStatus, AutoCloseable {
   private final Listeners listeners;
   private final TenantMembers tenantMembers;
   private final Features features = new Features();
-  private final Backups backups = new Backups(this);
   private final Clock clock;
-  private final boolean isIsolated;
+  private final IsolatedCopy isolatedCopy;
   private volatile boolean ready;
 
   // Set by open(). They stay null if it fails before.
   private @Nullable Controls controls;
   private @Nullable Secrets secrets;
   private @Nullable ApiParts api;
-  private @Nullable Reloads reloads;
+  private @Nullable Backups backups;
   private @Nullable LiveConfiguration live;
   private @Nullable AdminListener admin;
   private volatile @Nullable NodeBroker handle;
@@ -91,7 +92,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
   /// @param given values that override those that were set with the API
   /// @throws IOException with the address or file that causes the problem. Then nothing is running
   public static Node start(Loaded given, Clock clock, NodeOptions options) throws IOException {
-    return start(given, clock, options, Features.onClassPath());
+    return start(given, clock, options, FeatureFactories.onClassPath());
   }
 
   static Node start(
@@ -141,8 +142,8 @@ public final class Node implements ListenerStatus, AutoCloseable {
       try {
         interrupter.end();
       } finally {
-        closeAll(List.of(store, plugins));
-        closeAll(closedAfter);
+        Closeables.closeAll(List.of(store, plugins));
+        Closeables.closeAll(closedAfter);
       }
       throw e;
     }
@@ -178,11 +179,11 @@ public final class Node implements ListenerStatus, AutoCloseable {
     this.startup = startup;
     this.closedAfter = closedAfter;
     Configuration configuration = startup.loaded().configuration();
-    isIsolated = configuration.usesIsolatedCopy();
+    isolatedCopy = new IsolatedCopy(configuration.usesIsolatedCopy(), store);
     AuthenticationSources sources = startup.sources();
     broker =
         new Broker(
-            Settings.node(configuration, options),
+            Settings.node(configuration, options.memoryBytes(), options.usesEpoll()),
             Settings.broker(startup.loaded(), store),
             store,
             Settings.storeLimits(configuration.limits(), isOnDisk(), options.memoryBytes()),
@@ -221,27 +222,23 @@ public final class Node implements ListenerStatus, AutoCloseable {
     ChangedDefaults.logOldValues(startup.loaded(), store);
     Stores.setSyncInterval(store, configuration);
     var context = new FeatureContext(this, features);
-    secrets =
-        features.start(unused -> new SecretsFeature(context, keyring, exchange), context).secrets;
+    secrets = context.require(unused -> new SecretsFeature(context, keyring, exchange)).secrets;
+    backups = new Backups(administration, data(), secrets, features, clock);
     openControls(startup.loaded());
-
     // Without the settings of the API, it would delete their backlogs.
     if (startup.conflict() == null) {
       QueuesAndStreams.follow(configuration, administration);
     }
-
-    live = new LiveConfiguration(startup, keyring, this, listeners);
-    api = ApiParts.of(this);
-    reloads =
-        features.start(unused -> new Reloads(context, startup.loaded().sources().file()), context);
-    features.start(Isolation::new, context);
-    features.start(unused -> new ClockWatch(context, controls().bans()), context);
+    live = liveConfiguration(keyring);
+    api = apiParts();
+    context.require(unused -> new ReloadFeature(context, startup.loaded().sources().file()));
+    context.require(Isolation::new);
+    context.require(unused -> new ClockWatch(context, controls().bans()));
     context.metrics(backups::measure);
-    features.start(
-        unused -> new TenantsFeature(context, tenantMembers, controls().rules()), context);
-    features.start(PermissionsFeature::new, context);
+    context.require(unused -> new TenantsFeature(context, tenantMembers, controls().rules()));
+    context.require(PermissionsFeature::new);
     for (FeatureFactory<?> factory : factories) {
-      features.start(factory, context);
+      context.require(factory);
     }
     admin = launcher == null ? null : launcher.open(this);
     options.beforeClients().accept(this);
@@ -275,6 +272,40 @@ public final class Node implements ListenerStatus, AutoCloseable {
         .forEach(Node::warnIfClosed);
   }
 
+  private LiveConfiguration liveConfiguration(Keyring keyring) {
+    return new LiveConfiguration(
+        startup.loaded(),
+        startup.stored(),
+        startup.conflict(),
+        new LiveConfiguration.Parts(
+            broker,
+            listeners,
+            startup.sources(),
+            keyring,
+            tenantMembers,
+            controls().rules(),
+            controls().rewrites(),
+            features,
+            isolatedCopy,
+            options.memoryBytes(),
+            options.onLog()));
+  }
+
+  private ApiParts apiParts() {
+    Administration administration = broker.administration();
+    var audit = new AuditLog(administration);
+    var rpc = new NodeRpc(administration.store());
+    var review =
+        new ChangeReview(
+            running(), tenantMembers, controls().rules(), features, administration.access());
+    return new ApiParts(
+        audit,
+        rpc,
+        new CatchUp(administration, rpc, clock),
+        new Refusals(),
+        new ConfigurationCalls(running(), administration, schema(), secrets(), review, audit));
+  }
+
   /// The node for plugins and programs. A node without them does not pay for it. The first call
   /// must come before the listeners open.
   public NodeBroker handle() {
@@ -293,16 +324,6 @@ public final class Node implements ListenerStatus, AutoCloseable {
     features.enter(Stage.OPENING);
     broker.holdClients(false);
     ready = true;
-  }
-
-  /// How this node tightens the access rules while it has this configuration.
-  UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
-    return written ->
-        isIsolated ? MissingListeners.restrict(written, configuration, recordedTenants()) : written;
-  }
-
-  RecordedTenants recordedTenants() {
-    return StartupConfiguration.recordedTenants(isIsolated, broker.administration().store());
   }
 
   /// Ends clients, bridges and sources. The rest of the node runs until [#close].
@@ -332,7 +353,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
             administration,
             Settings.rules(configuration),
             LiveConfiguration.rulesOrigin(loaded),
-            ruleRestriction(configuration));
+            isolatedCopy.ruleRestriction(configuration));
     if (!rules.areConfigured()) { // the loader has checked the rules of the configuration
       MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
     }
@@ -379,13 +400,14 @@ public final class Node implements ListenerStatus, AutoCloseable {
   }
 
   public Reloads reloads() {
-    return Objects.requireNonNull(reloads);
+    return api().configuration().reloads();
   }
 
   public NodeOptions options() {
     return options;
   }
 
+  @Override
   public Broker broker() {
     return broker;
   }
@@ -398,18 +420,22 @@ public final class Node implements ListenerStatus, AutoCloseable {
     return features;
   }
 
+  @Override
   public ApiParts api() {
     return Objects.requireNonNull(api);
   }
 
+  @Override
   public Secrets secrets() {
     return Objects.requireNonNull(secrets);
   }
 
+  @Override
   public Backups backups() {
-    return backups;
+    return Objects.requireNonNull(backups);
   }
 
+  @Override
   public Clock clock() {
     return clock;
   }
@@ -419,11 +445,12 @@ public final class Node implements ListenerStatus, AutoCloseable {
     return ready;
   }
 
-  /// The data directory; null: the store is in memory.
+  @Override
   public @Nullable Path data() {
     return isOnDisk() ? startup.loaded().configuration().data() : null;
   }
 
+  @Override
   public RunningPlugins plugins() {
     return plugins;
   }
@@ -436,6 +463,7 @@ public final class Node implements ListenerStatus, AutoCloseable {
     return tenantMembers;
   }
 
+  @Override
   public RunningConfiguration running() {
     return Objects.requireNonNull(live);
   }
@@ -449,9 +477,19 @@ public final class Node implements ListenerStatus, AutoCloseable {
     return startup.loaded().schema();
   }
 
-  /// See [Isolation].
+  @Override
   public boolean isIsolated() {
-    return isIsolated;
+    return isolatedCopy.isIsolated();
+  }
+
+  @Override
+  public long memoryBytes() {
+    return options.memoryBytes();
+  }
+
+  @Override
+  public boolean hasAdmin() {
+    return options.hasAdmin();
   }
 
   public boolean isOnDisk() {
@@ -513,16 +551,6 @@ public final class Node implements ListenerStatus, AutoCloseable {
     broker.close();
     features.enter(Stage.STOPPED);
     Optional.ofNullable(handle).ifPresent(NodeBroker::close);
-    closeAll(closedAfter);
-  }
-
-  static void closeAll(List<? extends AutoCloseable> all) {
-    for (AutoCloseable closed : all) {
-      try {
-        closed.close();
-      } catch (Exception e) {
-        LOG.warn("While stopping: {}", e.toString());
-      }
-    }
+    Closeables.closeAll(closedAfter);
   }
 }

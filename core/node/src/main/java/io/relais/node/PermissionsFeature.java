@@ -14,6 +14,7 @@ import io.relais.node.feature.Trouble;
 import io.relais.rest.NodeAnswers;
 import io.relais.rest.NodeRpc;
 import io.relais.rest.Operations;
+import io.relais.runtime.Closeables;
 import io.relais.server.config.AuthorizationConfiguration;
 import io.relais.server.config.PermissionSection;
 import io.relais.server.config.RuleEffect;
@@ -160,6 +161,6 @@ final class PermissionsFeature implements Feature {
 
   @Override
   public void close() {
-    Node.closeAll(opened);
+    Closeables.closeAll(opened);
   }
 }

@@ -3,7 +3,7 @@ package io.relais.node;
 import io.relais.broker.control.Revisions;
 import io.relais.cluster.Generation;
 import io.relais.cluster.Store;
-import io.relais.node.FeatureContext.Stage;
+import io.relais.node.feature.Stage;
 import io.relais.node.secrets.KeyExchange;
 import io.relais.node.secrets.Keyring;
 import io.relais.node.secrets.Secrets;

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class Settings {
   private Settings() {}
 
-  static NodeSettings node(Configuration configuration, NodeOptions options) {
+  static NodeSettings node(Configuration configuration, long memoryBytes, boolean usesEpoll) {
     var mqtt = configuration.mqtt();
     var traces = configuration.traces();
     return new NodeSettings(
@@ -55,8 +55,8 @@ public final class Settings {
         mqtt.acknowledgeTopics().stream()
             .map(topics -> new AckRule(topics.filter(), ackLevel(topics.level())))
             .toList(),
-        options.memoryBytes(),
-        options.usesEpoll());
+        memoryBytes,
+        usesEpoll);
   }
 
   /// The settings that can change while the node runs.

@@ -3,7 +3,6 @@ package io.relais.node;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.cluster.Store;
 import io.relais.node.secrets.Keyring;
-import io.relais.node.tenant.TenantMembers;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Loaded;
 import io.relais.server.config.RecordedTenants;
@@ -48,7 +47,8 @@ record StartupConfiguration(
           key,
           given.schema().problemWithSharing(key));
     }
-    RecordedTenants recorded = recordedTenants(given.configuration().usesIsolatedCopy(), store);
+    RecordedTenants recorded =
+        new IsolatedCopy(given.configuration().usesIsolatedCopy(), store).recordedTenants();
     try {
       Loaded loaded =
           stored == Stored.NONE && !recorded.hasMembers()
@@ -66,10 +66,6 @@ record StartupConfiguration(
       return new StartupConfiguration(
           given, stored, e.getMessage(), open(given, first, opener, features));
     }
-  }
-
-  static RecordedTenants recordedTenants(boolean isIsolated, Store store) {
-    return isIsolated ? TenantMembers.recordedIn(store.documents()) : RecordedTenants.NONE;
   }
 
   private static boolean checksClientsOnlyWith(Stored stored, Loaded given) {

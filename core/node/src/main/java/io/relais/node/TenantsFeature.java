@@ -8,8 +8,6 @@ import io.relais.broker.control.AccessRules;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.Tenant;
 import io.relais.broker.tenant.TenantSettings;
-import io.relais.cluster.ChangedDefault;
-import io.relais.cluster.Generation;
 import io.relais.cluster.Store;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
@@ -18,26 +16,19 @@ import io.relais.rest.Call;
 import io.relais.rest.Pages;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.LimitsConfiguration;
-import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.QueueFull;
 import io.relais.storage.ClusterFormats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Puts the section `tenants` in force, and shows what each tenant uses.
 final class TenantsFeature implements Feature {
-  static final ChangedDefault<Boolean> EVICTION =
-      new ChangedDefault<>("limits.tenant-eviction", Generation.AFTER_1_1, false, true);
-
   private static final Logger LOG = LoggerFactory.getLogger(TenantsFeature.class);
   private static final String REFUSES =
       "the tenant has reached this limit, so Relais refuses its requests";
@@ -84,42 +75,13 @@ final class TenantsFeature implements Feature {
     }
   }
 
-  /// Whether clients get the same tenants in both configurations.
-  static boolean areSame(Configuration one, Configuration other) {
-    return settings(one, false, Tenancy.RecordedMembers.NONE)
-        .equals(settings(other, false, Tenancy.RecordedMembers.NONE));
-  }
-
-  private static Tenancy.Settings settings(
-      Configuration configuration, boolean evicts, Tenancy.RecordedMembers recorded) {
-    return new Tenancy.Settings(
-        tenants(configuration, evicts),
-        listeners(configuration, ListenerConfiguration::tenantsOnly),
-        listeners(configuration, ListenerConfiguration::useUsernameAsClientId),
-        recorded);
-  }
-
-  static List<TenantSettings> tenants(Configuration configuration, boolean evicts) {
-    return configuration.tenants().entrySet().stream()
-        .map(one -> one.getValue().settings(one.getKey(), evicts))
-        .toList();
-  }
-
-  private static Set<String> listeners(
-      Configuration configuration, Predicate<ListenerConfiguration> which) {
-    return configuration.listeners().stream()
-        .filter(which)
-        .map(ListenerConfiguration::name)
-        .collect(Collectors.toSet());
-  }
-
   private CompletableFuture<?> follow(Configuration configuration) {
     LimitsConfiguration limits = configuration.limits();
     boolean evicts =
         limits.queueFull() == QueueFull.DROP_OLDEST
-            && EVICTION.resolve(limits.tenantEviction(), store)
+            && ChangedDefaults.TENANT_EVICTION.resolve(limits.tenantEviction(), store)
             && store.format() >= ClusterFormats.FIFTH;
-    Tenancy.Settings wanted = settings(configuration, evicts, members);
+    Tenancy.Settings wanted = TenancySettings.of(configuration, evicts, members);
     return wanted.equals(access.tenancy().settings())
         ? CompletableFuture.completedFuture(true)
         : access.setTenancy(wanted);

@@ -24,7 +24,7 @@ class DataWarningsTest {
   void a_change_warns_only_if_it_deletes_or_strands_data(String from, String to, String warning) {
     Configuration before = configuration(from);
     List<String> warnings =
-        DataWarnings.of(before, configuration(to), TenantsFeature.tenants(before, false));
+        DataWarnings.of(before, configuration(to), TenancySettings.tenants(before, false));
 
     if (warning == null) {
       assertThat(warnings).isEmpty();

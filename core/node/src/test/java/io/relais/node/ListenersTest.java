@@ -75,7 +75,7 @@ class ListenersTest {
     Configuration next =
         configuration(
             "listeners: [" + FIRST + ", " + SECOND + "]\ntenants: {acme: {listeners: [second]}}");
-    var tenancy = new Tenancy.Settings(TenantsFeature.tenants(next, false), Set.of(), Set.of());
+    var tenancy = new Tenancy.Settings(TenancySettings.tenants(next, false), Set.of(), Set.of());
 
     var _ = broker.administration().access().setTenancy(tenancy).join();
 

@@ -10,6 +10,7 @@ import io.relais.broker.control.SecretFields;
 import io.relais.node.Feature;
 import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
+import io.relais.node.feature.Stage;
 import io.relais.rest.BearerTokens;
 import io.relais.runtime.Worker;
 import io.relais.server.config.Configuration;
@@ -69,7 +70,7 @@ public final class HomeAssistantFeature implements Feature {
       workers.add(
           Worker.platform(
               "app-backup", new BackupRequests(context.configuration().data(), context.backups())));
-      context.on(FeatureContext.Stage.OPENING, () -> workers.forEach(Worker::start));
+      context.on(Stage.OPENING, () -> workers.forEach(Worker::start));
     }
   }
 

@@ -12,6 +12,7 @@ import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
 import io.relais.node.FileCheck;
 import io.relais.node.feature.SessionProvider;
+import io.relais.node.feature.Stage;
 import io.relais.rest.Call;
 import io.relais.rest.Caller;
 import io.relais.rest.Operation;
@@ -82,7 +83,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
       Worker rechecks =
           Worker.virtual(
               "sign-on", new Rechecks(sessions, provider::recheck, keys.recheck(), clock));
-      context.on(FeatureContext.Stage.OPENING, rechecks::start);
+      context.on(Stage.OPENING, rechecks::start);
       configured = new Configured(keys.name(), transport, provider, sessions, rechecks);
     }
     warnings = new Interval(clock, Duration.ofMinutes(1));
