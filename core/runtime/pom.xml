@@ -12,6 +12,10 @@
   <dependencies>
     <dependency>
       <groupId>io.relais</groupId>
+      <artifactId>relais-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.relais</groupId>
       <artifactId>relais-formats</artifactId>
     </dependency>
     <dependency>

@@ -3,10 +3,10 @@ package io.relais.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
-import io.relais.broker.control.ApiException;
 import io.relais.rest.ApiRouter;
 import io.relais.rest.http.Exchange;
 import io.relais.rest.http.WebServer;
+import io.relais.runtime.problem.ApiException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.relais.broker;
 
 import io.relais.cluster.ChangedDefault;
-import io.relais.cluster.Generation;
+import io.relais.cluster.state.Generation;
 import io.relais.protocol.ProtocolVersion;
 
 /// Which clients get a CONNACK or DISCONNECT with a reason code when a node cannot serve them for a

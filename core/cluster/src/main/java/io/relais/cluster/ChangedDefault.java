@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /// old value until the operator sets the setting.
 ///
 /// @param setting its name in the configuration
-/// @param since the first [Generation] that has the new value
+/// @param since the first `Generation` that has the new value
 public record ChangedDefault<T>(String setting, int since, T oldValue, T newValue) {
   /// The value that applies. Any thread.
   ///

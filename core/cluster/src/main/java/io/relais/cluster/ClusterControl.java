@@ -1,7 +1,12 @@
 package io.relais.cluster;
 
+import io.relais.cluster.health.NodeProblem;
 import io.relais.cluster.log.LogFailure;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.membership.Majority;
+import io.relais.cluster.ordering.Requests;
 import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers.Change;
@@ -68,7 +73,7 @@ public final class ClusterControl {
   interface Self {
     Presence presence();
 
-    /// See [StepAside#refusesClients].
+    /// See `StepAside.refusesClients`.
     boolean refusesClients();
 
     List<NodeProblem> problems();

@@ -1,13 +1,31 @@
 package io.relais.cluster;
 
+import io.relais.cluster.checkpoint.CheckpointStorage;
+import io.relais.cluster.checkpoint.CheckpointTransfer;
+import io.relais.cluster.health.StoreHealth;
 import io.relais.cluster.log.Consensus;
 import io.relais.cluster.log.LogServer;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.membership.ClusterAddresses;
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.membership.Membership;
 import io.relais.cluster.peer.HostResolver;
 import io.relais.cluster.peer.Milestone;
 import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
+import io.relais.cluster.startup.ClusterHints;
+import io.relais.cluster.startup.DataInspection;
+import io.relais.cluster.startup.Engines;
+import io.relais.cluster.startup.ExternalStart;
+import io.relais.cluster.startup.MembershipFiles;
+import io.relais.cluster.startup.NodeFiles;
+import io.relais.cluster.startup.Recovery;
+import io.relais.cluster.startup.StartAgainException;
+import io.relais.cluster.startup.StartWatch;
+import io.relais.cluster.startup.Verdict;
+import io.relais.cluster.state.EntryApplier;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Threads;
 import io.relais.storage.table.TableEngine;
@@ -80,7 +98,7 @@ public final class ClusterNode {
 
   /// Opens the store. Returns when this node has caught up with the others, which needs a majority.
   ///
-  /// @param failed called if the node must stop, for example with [NodeRemoved]
+  /// @param failed called if the node must stop, for example with `NodeRemoved`
   /// @throws IOException if this node cannot be part of the cluster. The message says why
   public static Store open(ClusterSettings settings, Engines engines, Consumer<Throwable> failed)
       throws IOException, InterruptedException {

@@ -29,7 +29,7 @@ public interface Lane {
   ///
   /// Owner: the applier.
   final class Series {
-    boolean isRefused;
+    public boolean isRefused;
   }
 
   void submit(Command command, Consumer<Outcome> outcome);

@@ -1,9 +1,13 @@
 package io.relais.cluster;
 
+import io.relais.cluster.checkpoint.CheckpointStorage;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.ClusterAddresses;
+import io.relais.cluster.membership.Membership;
 import io.relais.cluster.peer.Milestone;
 import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
+import io.relais.cluster.state.EntryApplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -29,21 +33,21 @@ interface Machine {
   /// @param hasData whether the disk has the data of a single node
   void prepare(Membership found, boolean hasData) throws IOException, InterruptedException;
 
-  /// See [NodeFiles#setDataAside].
+  /// See `NodeFiles.setDataAside`.
   void setDataAside() throws IOException;
 
   boolean hasDataSetAside();
 
-  /// See [NodeFiles#deleteDataSetAside].
+  /// See `NodeFiles.deleteDataSetAside`.
   void deleteDataSetAside(UUID cluster) throws IOException;
 
   /// Opens the state, as far as this node has it without the others.
   EntryApplier openData(Membership own) throws IOException, InterruptedException;
 
-  /// See [NodeFiles#useDownloaded]. [#openData] includes this step.
+  /// See `NodeFiles.useDownloaded`. [#openData] includes this step.
   void useDownloadedCheckpoint() throws IOException;
 
-  /// Stores [Milestones#termStarts] for the next [#openData]. Any one thread.
+  /// Stores `Milestones.termStarts` for the next [#openData]. Any one thread.
   void storeTerms(List<Milestone> starts);
 
   CheckpointStorage checkpoints();
@@ -59,7 +63,7 @@ interface Machine {
   /// Any thread.
   void pause(long nanos);
 
-  /// How long [Startup.Node#catchUp] may block while it waits for an entry.
+  /// How long `Startup.Node.catchUp` may block while it waits for an entry.
   Duration entryWait();
 
   RandomGenerator random();

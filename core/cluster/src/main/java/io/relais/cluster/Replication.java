@@ -13,15 +13,15 @@ public final class Replication {
   private final AtomicLong leaderChanges = new AtomicLong();
   private @Nullable String leader;
 
-  Replication() {}
+  public Replication() {}
 
-  void onApplied(long tookNanos) {
+  public void onApplied(long tookNanos) {
     times.add(tookNanos);
     nanos.addAndGet(tookNanos);
     entries.incrementAndGet();
   }
 
-  void onLeader(String now) {
+  public void onLeader(String now) {
     if (leader != null && !leader.equals(now)) {
       leaderChanges.incrementAndGet();
     }

@@ -1,5 +1,6 @@
 package io.relais.cluster;
 
+import io.relais.cluster.membership.KnownMembers;
 import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.Clock;

@@ -1,9 +1,22 @@
 package io.relais.cluster;
 
+import io.relais.cluster.health.NodeProblem;
+import io.relais.cluster.health.Scrubber;
+import io.relais.cluster.health.StoreHealth;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.ordering.LocalOrder;
+import io.relais.cluster.ordering.Order;
+import io.relais.cluster.ordering.ReplicatedOrder;
+import io.relais.cluster.ordering.Requests;
 import io.relais.cluster.peer.Bus;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Transfers;
+import io.relais.cluster.state.EntryApplier;
+import io.relais.cluster.state.Generation;
+import io.relais.cluster.state.NodeState;
+import io.relais.cluster.state.SyncSchedule;
+import io.relais.cluster.time.CalendarTime;
 import io.relais.runtime.Clock;
 import io.relais.storage.Births;
 import io.relais.storage.ClusterFormats;

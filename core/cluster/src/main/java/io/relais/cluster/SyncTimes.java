@@ -13,17 +13,17 @@ public final class SyncTimes {
   private volatile boolean underWay;
   private final TimeCounts counts = new TimeCounts();
 
-  SyncTimes(Clock clock) {
+  public SyncTimes(Clock clock) {
     this.clock = clock;
   }
 
-  void begin() {
+  public void begin() {
     sinceNanos = clock.nanos();
     underWay = true;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the applier writes
-  void end() {
+  public void end() {
     long took = clock.nanos() - sinceNanos;
     nanos += took;
     counts.add(took);

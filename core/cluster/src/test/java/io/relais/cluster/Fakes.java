@@ -5,11 +5,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Implements a large interface for a test that needs only a few of its methods.
-final class Fakes {
+public final class Fakes {
   private Fakes() {}
 
   /// @param results the result of each method, by its name
-  static <T> T fake(Class<T> type, Function<String, @Nullable Object> results) {
+  public static <T> T fake(Class<T> type, Function<String, @Nullable Object> results) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),

@@ -2,6 +2,8 @@ package io.relais.node;
 
 import io.relais.broker.listener.Listener;
 import io.relais.node.feature.EntryTester;
+import io.relais.node.listener.ServingListener;
+import io.relais.node.settings.Settings;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;

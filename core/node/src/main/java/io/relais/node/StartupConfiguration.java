@@ -2,6 +2,10 @@ package io.relais.node;
 
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.cluster.Store;
+import io.relais.node.authentication.AuthenticationSources;
+import io.relais.node.authentication.SourceOpener;
+import io.relais.node.configuration.IsolatedCopy;
+import io.relais.node.configuration.LiveConfiguration;
 import io.relais.node.secrets.Keyring;
 import io.relais.server.config.InvalidConfiguration;
 import io.relais.server.config.Loaded;

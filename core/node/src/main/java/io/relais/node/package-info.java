@@ -1,4 +1,6 @@
-/// A running node: the one place that creates its parts and connects them.
+/// A running node. `Node` is the only class that creates the parts of a node and connects them.
+///
+/// The subpackages are layers. ARCHITECTURE.md lists them, and `LayersTest` checks their order.
 @NullMarked
 package io.relais.node;
 

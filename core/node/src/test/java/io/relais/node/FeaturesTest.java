@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.broker.access.Policy;
 import io.relais.features.SectionPlugin;
+import io.relais.node.context.FeatureContext;
 import io.relais.node.extension.HostExtensions;
 import io.relais.node.extension.Plugins;
+import io.relais.node.feature.Feature;
 import io.relais.node.feature.Stage;
 import io.relais.runtime.Clock;
 import io.relais.server.config.Applies;

@@ -1,7 +1,7 @@
 package io.relais.rest;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
+import io.relais.runtime.problem.ApiException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.relais.rest;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.rest.http.Exchange;
+import io.relais.runtime.problem.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;

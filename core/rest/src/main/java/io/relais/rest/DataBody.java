@@ -1,8 +1,8 @@
 package io.relais.rest;
 
 import io.relais.broker.access.ByteBudget;
-import io.relais.broker.control.ApiException;
 import io.relais.formats.GzipInput;
+import io.relais.runtime.problem.ApiException;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

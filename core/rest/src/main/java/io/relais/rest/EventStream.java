@@ -3,8 +3,8 @@ package io.relais.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.rest.http.Exchange;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

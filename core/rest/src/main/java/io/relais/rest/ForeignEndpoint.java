@@ -1,7 +1,7 @@
 package io.relais.rest;
 
 import io.relais.api.Role;
-import io.relais.broker.control.ApiException;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,8 +2,8 @@ package io.relais.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.relais.broker.control.ApiException;
 import io.relais.rest.http.Exchange;
+import io.relais.runtime.problem.ApiException;
 import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.relais.rest;
 
-import io.relais.broker.control.ApiException;
 import io.relais.rest.http.Refusals.Reason;
+import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.relais.rest;
 
-import io.relais.broker.control.ApiException;
+import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -2,9 +2,9 @@ package io.relais.rest;
 
 import io.relais.api.Json;
 import io.relais.api.Problem;
-import io.relais.broker.control.ApiException;
 import io.relais.cluster.Store;
 import io.relais.runtime.Threads;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

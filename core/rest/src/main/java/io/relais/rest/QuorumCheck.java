@@ -1,7 +1,7 @@
 package io.relais.rest;
 
-import io.relais.broker.control.ApiException;
 import io.relais.cluster.Store;
+import io.relais.runtime.problem.ApiException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 

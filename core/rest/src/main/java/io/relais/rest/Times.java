@@ -1,7 +1,7 @@
 package io.relais.rest;
 
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
+import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.rule.PayloadTime;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,10 +3,10 @@ package io.relais.rest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.broker.control.ApiException;
 import io.relais.rest.http.Exchange;
 import io.relais.rest.http.Refusals;
 import io.relais.rest.http.WebServer;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

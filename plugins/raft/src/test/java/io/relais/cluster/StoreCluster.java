@@ -6,7 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.cluster.log.Consensus;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.membership.Membership;
 import io.relais.cluster.peer.Roster;
+import io.relais.cluster.startup.Engines;
+import io.relais.cluster.startup.MembershipFiles;
+import io.relais.cluster.state.LateEffects;
 import io.relais.plugins.raft.Raft;
 import io.relais.plugins.raft.TestPorts;
 import io.relais.plugins.rocksdb.RocksEngine;
@@ -34,10 +39,10 @@ import org.awaitility.core.ConditionFactory;
 /// The stores of three members in this JVM, with real files, Ratis and connections, but no broker.
 ///
 /// Owner: the test's thread.
-final class StoreCluster implements AutoCloseable {
-  static final Engines ENGINES = new Engines(new RocksEngine(), 1 << 20, new Raft());
-  static final String[] ALL = {"n1", "n2", "n3"};
-  static final String COLLECTION = "test";
+public final class StoreCluster implements AutoCloseable {
+  public static final Engines ENGINES = new Engines(new RocksEngine(), 1 << 20, new Raft());
+  public static final String[] ALL = {"n1", "n2", "n3"};
+  public static final String COLLECTION = "test";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private record Run(Thread thread, FutureTask<Store> store) {}
@@ -62,17 +67,17 @@ final class StoreCluster implements AutoCloseable {
   }
 
   /// Why running nodes have asked to stop.
-  final Map<String, Throwable> failures = new ConcurrentHashMap<>();
+  public final Map<String, Throwable> failures = new ConcurrentHashMap<>();
 
   /// The log that each node has opened last.
-  final Map<String, Consensus.Log> logs = new ConcurrentHashMap<>();
+  public final Map<String, Consensus.Log> logs = new ConcurrentHashMap<>();
 
   private final Path home;
   private final Map<String, InetSocketAddress> addresses = new TreeMap<>();
   private final Map<String, Run> runs = new ConcurrentHashMap<>();
 
   /// Existing members get new ports, so that copies of a cluster can run side by side.
-  StoreCluster(Path home) throws IOException {
+  public StoreCluster(Path home) throws IOException {
     this.home = home;
     for (String name : ALL) {
       addresses.put(
@@ -88,11 +93,11 @@ final class StoreCluster implements AutoCloseable {
     }
   }
 
-  Path data(String name) {
+  public Path data(String name) {
     return home.resolve(name);
   }
 
-  void start(String... names) {
+  public void start(String... names) {
     for (String name : names) {
       launch(name, ALL);
     }
@@ -100,7 +105,7 @@ final class StoreCluster implements AutoCloseable {
   }
 
   /// @param listed the members in its configuration
-  void launch(String name, String... listed) {
+  public void launch(String name, String... listed) {
     Map<String, InetSocketAddress> configured = new TreeMap<>(addresses);
     configured.keySet().retainAll(List.of(listed));
     InetSocketAddress own = requireNonNull(addresses.get(name));
@@ -129,22 +134,22 @@ final class StoreCluster implements AutoCloseable {
     return store;
   }
 
-  Future<Store> startOf(String name) {
+  public Future<Store> startOf(String name) {
     return requireNonNull(runs.get(name)).store;
   }
 
   /// Waits until the node is ready.
-  Store store(String name) {
+  public Store store(String name) {
     assertThat(startOf(name)).as("the start of " + name).succeedsWithin(TIMEOUT);
     return startOf(name).resultNow();
   }
 
-  static ConditionFactory polling() {
+  public static ConditionFactory polling() {
     return await().pollInterval(Duration.ofMillis(20)).atMost(TIMEOUT);
   }
 
   /// Adds documents one by one, and waits for their acknowledgements.
-  static void write(Store store, int documents) {
+  public static void write(Store store, int documents) {
     for (int i = 0; i < documents; i++) {
       var put = new Command.PutDocument(COLLECTION, "" + count(store), true, "x".repeat(2_000));
       assertThat(submit(store, put)).isEqualTo(new Outcome.Found(false));
@@ -152,7 +157,7 @@ final class StoreCluster implements AutoCloseable {
   }
 
   /// Stores a retained message that needs a blob file, and that no start reads.
-  static void writeHugeMessage(Store store) {
+  public static void writeHugeMessage(Store store) {
     Message message = Message.of("image", new byte[2 << 20], 1, true);
     assertThat(submit(store, new Command.Append(message, "", 0, 0, List.of(), 0)))
         .isInstanceOf(Outcome.Appended.class);
@@ -166,11 +171,11 @@ final class StoreCluster implements AutoCloseable {
     return outcome.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
-  static int count(Store store) {
+  public static int count(Store store) {
     return store.documents().all(COLLECTION).size();
   }
 
-  void stop(String... names) {
+  public void stop(String... names) {
     List.of(names).stream()
         .map(name -> requireNonNull(runs.remove(name)))
         .map(run -> CompletableFuture.runAsync(() -> stop(run), Thread.ofPlatform()::start))

@@ -1,8 +1,10 @@
 package io.relais.cluster;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.membership.Membership;
 import io.relais.cluster.peer.Milestone;
 import io.relais.cluster.peer.Roster;
+import io.relais.cluster.startup.Verdict;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Cursor;
 import io.relais.storage.table.HeapTables;

@@ -2,12 +2,18 @@ package io.relais.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.cluster.checkpoint.CheckpointStorage;
+import io.relais.cluster.health.StoreHealth;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.membership.ClusterAddresses;
+import io.relais.cluster.membership.Membership;
 import io.relais.cluster.peer.Milestone;
 import io.relais.cluster.peer.PeerChecks;
 import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
+import io.relais.cluster.state.EntryApplier;
+import io.relais.cluster.state.NodeState;
 import io.relais.runtime.Clock;
 import io.relais.storage.table.Cursor;
 import io.relais.storage.table.HeapTables;

@@ -2,13 +2,20 @@ package io.relais.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import io.relais.cluster.health.Scrubber;
+import io.relais.cluster.health.StoreHealth;
 import io.relais.cluster.log.LogServer;
 import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.ordering.ReplicatedOrder;
 import io.relais.cluster.peer.Bus;
 import io.relais.cluster.peer.PeerChecks;
 import io.relais.cluster.peer.PeerView;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Roster;
+import io.relais.cluster.startup.StartDiagnosis;
+import io.relais.cluster.state.LogEntry;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.storage.Command;

@@ -2,8 +2,8 @@ package io.relais.cli;
 
 import io.relais.api.ApiFailure;
 import io.relais.cli.text.Printable;
-import io.relais.manager.GroupBusy;
-import io.relais.manager.InvalidInputException;
+import io.relais.manager.group.GroupBusy;
+import io.relais.manager.group.InvalidInputException;
 import io.relais.server.config.InvalidConfiguration;
 import java.io.IOException;
 import java.io.PrintWriter;

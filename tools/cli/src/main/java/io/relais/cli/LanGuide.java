@@ -1,6 +1,6 @@
 package io.relais.cli;
 
-import io.relais.node.OwnAddresses;
+import io.relais.node.listener.OwnAddresses;
 import io.relais.server.Relais;
 import io.relais.server.config.HostPort;
 import io.relais.server.config.ListenerConfiguration;

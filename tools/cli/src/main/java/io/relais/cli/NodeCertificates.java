@@ -1,7 +1,7 @@
 package io.relais.cli;
 
-import io.relais.manager.CertificateAuthority;
-import io.relais.manager.PrivateFile;
+import io.relais.manager.group.PrivateFile;
+import io.relais.manager.secrets.CertificateAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

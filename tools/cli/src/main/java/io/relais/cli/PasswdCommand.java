@@ -2,7 +2,7 @@ package io.relais.cli;
 
 import io.relais.cli.text.FileArguments;
 import io.relais.formats.SavedText;
-import io.relais.manager.PrivateFile;
+import io.relais.manager.group.PrivateFile;
 import io.relais.server.PasswordHash;
 import java.io.BufferedReader;
 import java.io.Console;

@@ -4,7 +4,7 @@ import io.relais.cli.ctl.BackupCommand;
 import io.relais.cli.ctl.PassphraseOption;
 import io.relais.cli.text.FileArguments;
 import io.relais.cli.text.Printable;
-import io.relais.manager.PrivateFile;
+import io.relais.manager.group.PrivateFile;
 import io.relais.server.config.SecretsConfiguration;
 import io.relais.server.store.PasswordReset;
 import io.relais.server.store.StoreFiles;

@@ -2,6 +2,13 @@ package io.relais.manager;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.ApiFailure;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.Instance;
+import io.relais.manager.host.LocalHost;
+import io.relais.manager.host.MissingHost;
+import io.relais.manager.installation.Installation;
+import io.relais.manager.installation.Survey;
+import io.relais.manager.release.PackageCache;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

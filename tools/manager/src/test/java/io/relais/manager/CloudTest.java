@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Json;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.Home;
+import io.relais.manager.group.PlanDeclinedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

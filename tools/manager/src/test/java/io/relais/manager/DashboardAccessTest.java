@@ -1,10 +1,12 @@
 package io.relais.manager;
 
-import static io.relais.manager.Group.Dashboard.HTTPS;
-import static io.relais.manager.Group.Dashboard.LOOPBACK;
+import static io.relais.manager.group.Group.Dashboard.HTTPS;
+import static io.relais.manager.group.Group.Dashboard.LOOPBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

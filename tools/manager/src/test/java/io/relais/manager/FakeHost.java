@@ -7,6 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.host.Host;
+import io.relais.manager.host.Programs;
+import io.relais.manager.host.Script;
+import io.relais.manager.release.PackageCache;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +48,7 @@ import tools.jackson.databind.JsonNode;
 /// listens on loopback, like the near end of a tunnel.
 ///
 /// Owner: the lock of its [FakeNodes]. Tests change it between commands.
-final class FakeHost implements Host {
+public final class FakeHost implements Host {
   private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^ '])++");
 
   private static final Pattern FRAMED =
@@ -417,7 +422,7 @@ final class FakeHost implements Host {
   }
 
   /// Of the current release; empty if there is none.
-  String file(String name) {
+  public String file(String name) {
     synchronized (nodes) {
       Folder release = releases.get(current);
       return release == null ? "" : release.files.getOrDefault(name, "");

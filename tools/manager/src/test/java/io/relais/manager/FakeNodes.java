@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import io.relais.api.Json;
 import io.relais.api.StoredSecrets;
+import io.relais.manager.host.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,8 @@
 package io.relais.manager;
 
+import io.relais.manager.host.Host;
+import io.relais.manager.installation.ManagerEnvironment;
+import io.relais.manager.terraform.TerraformProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -17,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// Hosts that exist as soon as somebody names them, a cloud, and a clock that only pauses move.
 ///
 /// Owner: any thread.
-final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
+public final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
   final Map<String, String> environment = new HashMap<>(Map.of("SCW_SECRET_KEY", "for the fake"));
   final FakeNodes nodes = new FakeNodes(this);
-  final FakeTerraform cloud = new FakeTerraform(this);
+  public final FakeTerraform cloud = new FakeTerraform(this);
   private final Map<String, FakeHost> hosts = new ConcurrentHashMap<>();
   private final AtomicLong nanos = new AtomicLong();
 

@@ -1,6 +1,8 @@
 package io.relais.manager;
 
 import io.relais.api.Json;
+import io.relais.manager.group.Group;
+import io.relais.manager.terraform.TerraformProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,14 +22,14 @@ import tools.jackson.databind.node.ObjectNode;
 /// Terraform with a module that has one machine for each name. A machine's ID is also its address.
 ///
 /// Owner: the thread of the command.
-final class FakeTerraform implements TerraformProgram.Launcher {
+public final class FakeTerraform implements TerraformProgram.Launcher {
   private record Change(String name, List<String> actions) {}
 
   /// The IDs of the machines in its state, by name.
-  final Map<String, String> machines = new TreeMap<>();
+  public final Map<String, String> machines = new TreeMap<>();
 
   final Set<String> tainted = new HashSet<>();
-  boolean upgradesProviders;
+  public boolean upgradesProviders;
   int quota = Group.INSTANCES_MAX;
 
   private final FakeSurroundings surroundings;

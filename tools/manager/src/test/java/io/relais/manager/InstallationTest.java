@@ -3,6 +3,8 @@ package io.relais.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.relais.manager.group.Group;
+import io.relais.manager.group.Home;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

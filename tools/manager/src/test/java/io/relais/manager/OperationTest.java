@@ -3,6 +3,9 @@ package io.relais.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.manager.group.GroupBusy;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Home;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

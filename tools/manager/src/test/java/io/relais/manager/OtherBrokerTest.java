@@ -3,6 +3,14 @@ package io.relais.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Home;
+import io.relais.manager.group.Instance;
+import io.relais.manager.group.OtherBroker;
+import io.relais.manager.release.PackageCache;
+import io.relais.manager.release.Release;
+import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,8 @@ package io.relais.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.manager.group.Group;
+import io.relais.manager.host.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

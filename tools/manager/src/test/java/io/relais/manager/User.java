@@ -3,6 +3,13 @@ package io.relais.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.relais.manager.group.Dialog;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Home;
+import io.relais.manager.group.Instance;
+import io.relais.manager.group.InvalidInputException;
+import io.relais.manager.host.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +29,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// own, as on the command line.
 ///
 /// Owner: the thread of the test. Any thread may call the [Dialog].
-final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
-  interface Command {
+public final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
+  public interface Command {
     void run(ManagedGroup group) throws IOException;
   }
 
@@ -32,10 +39,11 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
     private static final long serialVersionUID = 1;
   }
 
-  final FakeSurroundings surroundings = new FakeSurroundings();
+  public final FakeSurroundings surroundings = new FakeSurroundings();
   final FakeNodes nodes = surroundings.nodes;
-  final Path folder = Path.of("target", "homes", UUID.randomUUID().toString()).toAbsolutePath();
-  final GroupFiles files =
+  public final Path folder =
+      Path.of("target", "homes", UUID.randomUUID().toString()).toAbsolutePath();
+  public final GroupFiles files =
       new GroupFiles(new Home(folder.resolve("state"), folder.resolve("cache")), "lyon");
   Duration timeout = Duration.ofSeconds(5);
   boolean agrees = true;
@@ -56,7 +64,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
     Home.delete(folder);
   }
 
-  FakeHost host(String address) {
+  public FakeHost host(String address) {
     return surroundings.host(address);
   }
 
@@ -80,12 +88,12 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   }
 
   /// Also the first installation of a package.
-  Command upgrade(String version) throws IOException {
+  public Command upgrade(String version) throws IOException {
     return upgrade(version, 17);
   }
 
   /// Its Java is for amd64, and needs this version of glibc.
-  Command upgrade(String version, int glibcMinor) throws IOException {
+  public Command upgrade(String version, int glibcMinor) throws IOException {
     Path archive = folder.resolve(version + ".tar.gz");
     if (!Files.exists(archive)) {
       Files.writeString(
@@ -107,7 +115,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   }
 
   /// @return the steps and what else the manager has told, one on each line
-  String runs(Command command) throws IOException {
+  public String runs(Command command) throws IOException {
     return run(command, false);
   }
 
@@ -117,7 +125,7 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   }
 
   /// @return the same, and then the message of the failure
-  String fails(Command command) {
+  public String fails(Command command) {
     Throwable failure = catchThrowable(() -> run(command, false));
     assertThat(failure)
         .as("%s", said)
@@ -183,14 +191,14 @@ final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
     return Home.list(files.folder().resolve("backups"));
   }
 
-  void edits(UnaryOperator<String> change) throws IOException {
+  public void edits(UnaryOperator<String> change) throws IOException {
     String before = Files.readString(files.file());
     assertThat(change.apply(before)).isNotEqualTo(before);
     Files.writeString(files.file(), change.apply(before));
   }
 
   /// Deletes an instance from the group's file.
-  void strikesOut(String name) throws IOException {
+  public void strikesOut(String name) throws IOException {
     files.write(files.read().without(name));
   }
 

@@ -4,13 +4,13 @@ import io.relais.api.Ban;
 import io.relais.api.BanKind;
 import io.relais.api.Role;
 import io.relais.broker.Administration;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.Bans;
 import io.relais.broker.control.FieldCheck;
 import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Operations;
 import io.relais.rest.Pages;
+import io.relais.runtime.problem.ApiException;
 import java.time.Instant;
 
 /// Lists, creates and removes bans.

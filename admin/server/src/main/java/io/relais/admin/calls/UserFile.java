@@ -2,9 +2,9 @@ package io.relais.admin.calls;
 
 import io.relais.api.ImportedUser;
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.formats.CsvReader;
 import io.relais.formats.SavedText;
+import io.relais.runtime.problem.ApiException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.relais.admin.declared;
 import io.relais.admin.account.Tokens;
 import io.relais.api.ApiClient;
 import io.relais.broker.control.DocumentStore;
-import io.relais.node.ConfigurationCalls;
+import io.relais.node.configuration.ConfigurationCalls;
 import io.relais.node.declared.Declarations;
 import io.relais.rest.Call;
 import io.relais.rest.Operation;

@@ -4,15 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.api.DeclaredLookup;
 import io.relais.api.Role;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
-import io.relais.node.ConfigurationCalls;
+import io.relais.node.configuration.ConfigurationCalls;
 import io.relais.node.declared.Declarations;
 import io.relais.node.declared.WebhookEntries;
 import io.relais.rest.Call;
 import io.relais.rest.Operation;
 import io.relais.rest.Operations;
+import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.function.Function;
 

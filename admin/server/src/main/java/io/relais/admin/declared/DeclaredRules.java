@@ -2,9 +2,9 @@ package io.relais.admin.declared;
 
 import io.relais.api.Rule;
 import io.relais.broker.control.AccessRules;
-import io.relais.broker.control.ApiException;
 import io.relais.node.declared.ChangeSet;
 import io.relais.node.declared.Declarable;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;
 import java.util.Arrays;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.relais.admin.declared;
 
 import static io.relais.node.declared.WebhookEntries.WEBHOOKS;
 
-import io.relais.node.ConfigurationCalls;
+import io.relais.node.configuration.ConfigurationCalls;
 import io.relais.node.declared.Declarable;
 import io.relais.node.declared.WebhookEntries;
 import java.util.ArrayList;

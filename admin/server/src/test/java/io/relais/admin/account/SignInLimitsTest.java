@@ -3,7 +3,7 @@ package io.relais.admin.account;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.broker.control.ApiException;
+import io.relais.runtime.problem.ApiException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -2,8 +2,8 @@ package io.relais.admin.calls;
 
 import io.relais.broker.access.PasswordFile;
 import io.relais.broker.access.Passwords;
-import io.relais.broker.control.ApiException;
 import io.relais.protocol.FuzzTarget;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

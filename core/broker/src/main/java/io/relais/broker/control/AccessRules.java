@@ -7,6 +7,7 @@ import io.relais.broker.access.AddressRange;
 import io.relais.broker.access.Groups;
 import io.relais.broker.access.Rules;
 import io.relais.cluster.ClusterControl;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.relais.broker.control;
 
 import io.relais.api.Ban;
-import io.relais.cluster.CalendarTime;
+import io.relais.cluster.time.CalendarTime;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import io.relais.api.Ban;
 import io.relais.api.BanKind;
 import io.relais.broker.Administration;
 import io.relais.broker.access.BanList;
+import io.relais.runtime.problem.ApiException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

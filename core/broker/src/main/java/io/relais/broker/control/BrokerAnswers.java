@@ -2,6 +2,7 @@ package io.relais.broker.control;
 
 import io.relais.broker.Administration;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -28,6 +28,7 @@ import io.relais.protocol.DelayedTopic;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
+import io.relais.runtime.problem.ApiException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

@@ -4,6 +4,7 @@ import io.relais.api.Problem.FieldError;
 import io.relais.broker.access.AddressRange;
 import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.SubscriptionFilter;
+import io.relais.runtime.problem.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.relais.broker.control;
 import io.relais.api.ConfigurationChange;
 import io.relais.api.ConfigurationRevision;
 import io.relais.api.Json;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.relais.api.Json;
 import io.relais.api.RewriteRule;
 import io.relais.broker.Administration;
 import io.relais.broker.rewrite.Rewrites;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;
 import java.util.ArrayList;
 import java.util.Arrays;

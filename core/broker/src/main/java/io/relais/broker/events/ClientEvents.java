@@ -7,7 +7,7 @@ import io.relais.broker.count.Drop;
 import io.relais.broker.count.Drops;
 import io.relais.broker.loop.Loop;
 import io.relais.broker.routing.Distributor;
-import io.relais.cluster.CalendarTime;
+import io.relais.cluster.time.CalendarTime;
 import io.relais.protocol.Mount;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;

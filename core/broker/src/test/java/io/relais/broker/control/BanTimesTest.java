@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Ban;
 import io.relais.api.BanKind;
-import io.relais.cluster.CalendarTime;
+import io.relais.cluster.time.CalendarTime;
 import io.relais.runtime.ManualClock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.relais.node.declared;
 
-import io.relais.broker.control.ApiException;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.Setting;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /// One section of a declaration, like `users`. Its methods change nothing, and throw
-/// [io.relais.broker.control.ApiException] if something is wrong.
+/// [io.relais.runtime.problem.ApiException] if something is wrong.
 public interface Declarable {
   /// Stands for a stored secret, which stays as it is.
   String KEPT = Setting.SECRET;

@@ -1,4 +1,7 @@
-/// What features get from a node, and what they can offer to it.
+/// The types with which features offer alarms, metrics and other services to their node, and the
+/// registry of the running features. Start with `Feature`.
+///
+/// This package is internal.
 @NullMarked
 package io.relais.node.feature;
 

@@ -6,12 +6,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Json;
 import io.relais.api.StoredSecrets;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.SecretFields;
 import io.relais.node.secrets.CurrentKey.Place;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Command;
 import io.relais.storage.DataDirectory;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.relais.node.secrets;
 
 import io.relais.api.StoredSecrets;
-import io.relais.broker.control.ApiException;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Trouble;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

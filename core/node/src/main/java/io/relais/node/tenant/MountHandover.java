@@ -1,8 +1,8 @@
 package io.relais.node.tenant;
 
-import io.relais.broker.control.ApiException;
 import io.relais.broker.tenant.TenantSettings;
 import io.relais.protocol.Mount;
+import io.relais.runtime.problem.ApiException;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;

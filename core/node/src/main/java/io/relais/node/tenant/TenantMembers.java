@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.stream.Collectors.joining;
 
 import io.relais.api.FormerMember;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.tenant.Tenancy;
 import io.relais.broker.tenant.TenantMember;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.Configuration;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.RecordedTenants;

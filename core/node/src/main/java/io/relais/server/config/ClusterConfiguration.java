@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-import io.relais.cluster.ClusterSettings;
+import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.peer.Roster;
 import io.relais.spi.Key;
 import io.relais.spi.SetBy;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Json;
 import io.relais.broker.access.Rule;
-import io.relais.node.Isolation;
+import io.relais.node.builtin.Isolation;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ListenerConfiguration;
 import io.relais.server.config.Loaded;

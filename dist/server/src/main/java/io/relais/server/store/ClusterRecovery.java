@@ -1,8 +1,8 @@
 package io.relais.server.store;
 
-import io.relais.cluster.Engines;
-import io.relais.cluster.Recovery;
 import io.relais.cluster.peer.Roster;
+import io.relais.cluster.startup.Engines;
+import io.relais.cluster.startup.Recovery;
 import io.relais.plugins.raft.Raft;
 import io.relais.plugins.rocksdb.RocksEngine;
 import io.relais.server.config.ClusterConfiguration;

@@ -2,7 +2,7 @@ package io.relais.server.store;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.node.Isolation;
+import io.relais.node.builtin.Isolation;
 import io.relais.node.secrets.BackupSecrets;
 import io.relais.node.secrets.Keyring;
 import io.relais.plugins.rocksdb.RocksEngine;

@@ -3,10 +3,10 @@ package io.relais.features.acme;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.api.AcmeStatus;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.SecretFields;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.AcmeConfiguration;
 import io.relais.storage.PrivateFiles;
 import io.relais.telemetry.rule.Texts;

@@ -6,14 +6,14 @@ import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.TimeIds;
 import io.relais.cluster.ClusterControl;
 import io.relais.cluster.ClusterView;
-import io.relais.cluster.NodeProblem;
 import io.relais.cluster.Store;
+import io.relais.cluster.health.NodeProblem;
 import io.relais.features.alarms.RemoteAlarms.Active;
-import io.relais.node.ApiParts;
-import io.relais.node.Feature;
-import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
+import io.relais.node.context.ApiParts;
+import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.Feature;
 import io.relais.node.feature.LimitCount;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Stage;
@@ -141,7 +141,7 @@ public final class AlarmsFeature implements Feature {
 
   /// Creates or replaces a channel, and waits until it is stored.
   ///
-  /// @throws io.relais.broker.control.ApiException with what is wrong
+  /// @throws io.relais.runtime.problem.ApiException with what is wrong
   public void putChannel(String name, Channel channel) {
     channels.put(name, channels.completed(name, channel));
   }

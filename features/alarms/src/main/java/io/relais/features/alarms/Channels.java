@@ -4,7 +4,6 @@ import static io.relais.storage.ClusterFormats.FOURTH;
 
 import io.relais.api.Channel;
 import io.relais.broker.access.Loopback;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
@@ -15,6 +14,7 @@ import io.relais.formats.tls.ClientTls;
 import io.relais.node.declared.Declarable;
 import io.relais.node.secrets.Secrets;
 import io.relais.protocol.Topics;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.relais.api.Channel;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.features.alarms.ChannelDelivery.Attempt;
@@ -15,6 +14,7 @@ import io.relais.features.alarms.Notification.Priority;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Clock;
 import io.relais.runtime.delivery.Answer;
+import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.rule.Texts;
 import java.io.IOException;
 import java.net.URLEncoder;

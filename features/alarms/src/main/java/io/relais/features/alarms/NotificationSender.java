@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.api.Channel;
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.connectors.http.Requests;
 import io.relais.node.feature.Taps;
+import io.relais.runtime.problem.ApiException;
 import io.relais.spi.toolkit.Endpoint;
 import io.relais.storage.Message;
 import java.io.IOException;

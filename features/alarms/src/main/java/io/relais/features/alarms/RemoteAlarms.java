@@ -3,7 +3,7 @@ package io.relais.features.alarms;
 import static java.util.stream.Collectors.toSet;
 
 import io.relais.api.Alarm;
-import io.relais.cluster.NodeProblem;
+import io.relais.cluster.health.NodeProblem;
 import io.relais.rest.NodeAnswers;
 import java.util.List;
 import java.util.Objects;

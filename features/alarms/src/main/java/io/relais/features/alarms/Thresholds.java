@@ -3,7 +3,7 @@ package io.relais.features.alarms;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.broker.view.ControlCharacterUse;
-import io.relais.cluster.NodeProblem;
+import io.relais.cluster.health.NodeProblem;
 import io.relais.node.feature.AlarmKind;
 import io.relais.protocol.Topics;
 import io.relais.runtime.Clock;

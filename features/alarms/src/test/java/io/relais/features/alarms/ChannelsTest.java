@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Channel;
 import io.relais.api.Problem.FieldError;
-import io.relais.broker.control.ApiException;
 import io.relais.node.feature.MemoryDocuments;
+import io.relais.runtime.problem.ApiException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.api.Alarm;
 import io.relais.broker.control.TimeIds;
 import io.relais.cluster.ClusterView;
-import io.relais.cluster.NodeProblem;
+import io.relais.cluster.health.NodeProblem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Alarm;
 import io.relais.api.AlarmSeverity;
-import io.relais.cluster.NodeProblem;
+import io.relais.cluster.health.NodeProblem;
 import io.relais.features.alarms.RemoteAlarms.Active;
 import io.relais.rest.NodeAnswers;
 import java.time.Instant;

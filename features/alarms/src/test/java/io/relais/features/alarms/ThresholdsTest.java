@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.api.Alarm;
 import io.relais.broker.control.TimeIds;
 import io.relais.broker.view.ControlCharacterUse;
-import io.relais.cluster.NodeProblem;
+import io.relais.cluster.health.NodeProblem;
 import io.relais.features.alarms.Thresholds.Cause;
 import io.relais.runtime.ManualClock;
 import io.relais.server.config.Configured;

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Board;
 import io.relais.api.DeviceChange;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.control.FieldCheck;
 import io.relais.protocol.Topics;
+import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.rule.Rule;
 import java.util.HashSet;
 import java.util.List;

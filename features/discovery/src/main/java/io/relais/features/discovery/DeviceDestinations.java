@@ -1,11 +1,11 @@
 package io.relais.features.discovery;
 
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentStore;
 import io.relais.cluster.Store;
 import io.relais.features.telemetry.DeviceRuleEditor;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.telemetry.rule.NamedFilter;
 import io.relais.telemetry.rule.Rule;

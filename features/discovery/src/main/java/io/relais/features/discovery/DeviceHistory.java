@@ -2,13 +2,13 @@ package io.relais.features.discovery;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentStore;
 import io.relais.cluster.Store;
 import io.relais.node.feature.LimitCount;
 import io.relais.protocol.Topics;
 import io.relais.rest.Call;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Message;
 import io.relais.telemetry.rule.Rule;

@@ -3,7 +3,6 @@ package io.relais.features.discovery;
 import static java.util.function.Predicate.not;
 
 import io.relais.broker.Tap;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentStore;
 import io.relais.broker.device.DeviceFacts;
@@ -14,6 +13,7 @@ import io.relais.protocol.TopicTree;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Message;
 import io.relais.storage.State.RetainedPage;
 import java.time.Duration;

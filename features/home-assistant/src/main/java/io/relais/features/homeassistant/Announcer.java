@@ -1,9 +1,9 @@
 package io.relais.features.homeassistant;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.runtime.Backoff;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.relais.features.homeassistant;
 
-import io.relais.broker.control.ApiException;
-import io.relais.node.Backups;
+import io.relais.node.store.Backups;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.PrivateFiles;
 import io.relais.storage.table.StoreFailure;
 import java.io.BufferedOutputStream;

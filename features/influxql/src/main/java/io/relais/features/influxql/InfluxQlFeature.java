@@ -1,10 +1,10 @@
 package io.relais.features.influxql;
 
-import io.relais.broker.control.ApiException;
 import io.relais.features.telemetry.TelemetryFeature;
-import io.relais.node.Feature;
-import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
+import io.relais.node.context.FeatureContext;
+import io.relais.node.feature.Feature;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.relais.features.influxql;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.features.telemetry.Databases;
 import io.relais.rest.Caller;
+import io.relais.runtime.problem.ApiException;
 import io.relais.spi.Units;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.QueryFailure;

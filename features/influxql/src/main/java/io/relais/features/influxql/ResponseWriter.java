@@ -1,7 +1,7 @@
 package io.relais.features.influxql;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
+import io.relais.runtime.problem.ApiException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.relais.features.influxql;
 
-import io.relais.broker.control.ApiException;
 import io.relais.features.telemetry.Databases;
+import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.history.QueryFailure;
 import java.io.IOException;
 import java.io.OutputStream;

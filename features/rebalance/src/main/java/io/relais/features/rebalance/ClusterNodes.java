@@ -1,12 +1,12 @@
 package io.relais.features.rebalance;
 
 import io.relais.broker.Broker;
-import io.relais.broker.control.ApiException;
 import io.relais.cluster.Store;
 import io.relais.features.rebalance.Rebalancing.Load;
-import io.relais.node.ListenerStatus;
-import io.relais.node.ServingListener;
+import io.relais.node.listener.ListenerStatus;
+import io.relais.node.listener.ServingListener;
 import io.relais.rest.NodeRpc;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

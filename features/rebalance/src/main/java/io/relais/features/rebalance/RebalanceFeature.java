@@ -2,15 +2,15 @@ package io.relais.features.rebalance;
 
 import io.relais.api.Rebalance;
 import io.relais.api.Role;
-import io.relais.broker.control.ApiException;
-import io.relais.node.Feature;
-import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
+import io.relais.node.context.FeatureContext;
+import io.relais.node.feature.Feature;
 import io.relais.rest.Call;
 import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.relais.features.rebalance;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Rebalance;
-import io.relais.broker.control.ApiException;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

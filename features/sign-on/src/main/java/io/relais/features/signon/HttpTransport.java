@@ -1,8 +1,8 @@
 package io.relais.features.signon;
 
-import io.relais.broker.control.ApiException;
 import io.relais.formats.tls.ClientTls;
 import io.relais.runtime.WebService;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.OidcConfiguration;
 import java.io.IOException;
 import java.net.URI;

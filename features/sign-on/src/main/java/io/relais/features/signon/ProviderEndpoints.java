@@ -3,10 +3,10 @@ package io.relais.features.signon;
 import static java.util.Objects.requireNonNullElse;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.relais.broker.control.ApiException;
 import io.relais.features.signon.Transport.Request;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.OidcConfiguration;
 import io.relais.server.config.WebAddress;
 import java.text.ParseException;

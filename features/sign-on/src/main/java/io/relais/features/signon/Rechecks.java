@@ -2,11 +2,11 @@ package io.relais.features.signon;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.SecretFields;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Worker;
+import io.relais.runtime.problem.ApiException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -14,6 +14,6 @@ interface Transport {
   /// @param location empty unless it redirects
   record Response(int status, String body, String location) {}
 
-  /// @throws io.relais.broker.control.ApiException if there is no answer
+  /// @throws io.relais.runtime.problem.ApiException if there is no answer
   Response send(Request request) throws InterruptedException;
 }

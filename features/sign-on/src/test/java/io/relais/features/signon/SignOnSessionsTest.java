@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Role;
-import io.relais.broker.control.ApiException;
 import io.relais.node.feature.MemoryDocuments;
 import io.relais.rest.BearerTokens;
 import io.relais.rest.Caller;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.Configured;
 import java.time.Duration;
 import java.time.Instant;

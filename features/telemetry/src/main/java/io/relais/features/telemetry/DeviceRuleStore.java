@@ -1,9 +1,9 @@
 package io.relais.features.telemetry;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.storage.ClusterFormats;
 import io.relais.telemetry.rule.Rule;

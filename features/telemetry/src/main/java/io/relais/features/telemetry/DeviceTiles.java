@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.Board;
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.broker.control.DocumentCollection;
 import io.relais.broker.control.DocumentStore;
 import io.relais.node.declared.Declarations;
+import io.relais.runtime.problem.ApiException;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.telemetry.rule.Rule;

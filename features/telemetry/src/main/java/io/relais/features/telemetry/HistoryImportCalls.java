@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.HistoryImport;
 import io.relais.api.Role;
-import io.relais.broker.control.ApiException;
 import io.relais.broker.control.FieldCheck;
 import io.relais.cluster.Store;
 import io.relais.features.telemetry.imports.Import;
@@ -13,6 +12,7 @@ import io.relais.rest.AuditLog;
 import io.relais.rest.Call;
 import io.relais.rest.Operations;
 import io.relais.rest.Times;
+import io.relais.runtime.problem.ApiException;
 import io.relais.telemetry.history.QueryFailure;
 import io.relais.telemetry.rule.PayloadTime;
 import java.io.IOException;

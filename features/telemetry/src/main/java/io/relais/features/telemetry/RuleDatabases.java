@@ -1,13 +1,13 @@
 package io.relais.features.telemetry;
 
 import io.relais.api.Json;
-import io.relais.broker.control.ApiException;
 import io.relais.cluster.Store;
 import io.relais.features.telemetry.stream.Telemetry;
 import io.relais.features.telemetry.stream.WriteResult;
-import io.relais.node.ApiParts;
+import io.relais.node.context.ApiParts;
 import io.relais.rest.Call;
 import io.relais.rest.QuorumCheck;
+import io.relais.runtime.problem.ApiException;
 import io.relais.spi.Units;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Measurement;

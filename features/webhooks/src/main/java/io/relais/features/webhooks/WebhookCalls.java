@@ -3,7 +3,6 @@ package io.relais.features.webhooks;
 import io.relais.api.Items;
 import io.relais.api.Role;
 import io.relais.api.SinkCheck;
-import io.relais.broker.control.ApiException;
 import io.relais.node.feature.FailureCalls;
 import io.relais.node.feature.Probe;
 import io.relais.rest.AuditLog;
@@ -12,6 +11,7 @@ import io.relais.rest.NodeScope;
 import io.relais.rest.Operations;
 import io.relais.runtime.Clock;
 import io.relais.runtime.WebService;
+import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.WebhookEvent;
 import java.time.Instant;
 

@@ -1,11 +1,11 @@
 package io.relais.features.webhooks;
 
-import io.relais.node.Feature;
-import io.relais.node.FeatureContext;
 import io.relais.node.FeatureFactory;
 import io.relais.node.FileCheck;
+import io.relais.node.context.FeatureContext;
 import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.EntryTester;
+import io.relais.node.feature.Feature;
 import io.relais.node.feature.Meters;
 import io.relais.node.feature.Stage;
 import io.relais.node.feature.Trouble;

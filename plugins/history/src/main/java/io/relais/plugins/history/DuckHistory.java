@@ -1,5 +1,19 @@
 package io.relais.plugins.history;
 
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.Failures;
+import io.relais.plugins.history.file.Compaction;
+import io.relais.plugins.history.file.HistoryFile;
+import io.relais.plugins.history.query.DuckQueries;
+import io.relais.plugins.history.retention.RetentionClock;
+import io.relais.plugins.history.retention.RetentionPolicy;
+import io.relais.plugins.history.table.CardinalityBudget;
+import io.relais.plugins.history.write.Catalog;
+import io.relais.plugins.history.write.DatabaseWriteCheck;
+import io.relais.plugins.history.write.Deleter;
+import io.relais.plugins.history.write.Maintenance;
+import io.relais.plugins.history.write.MeasurementWriter;
+import io.relais.plugins.history.write.Overwrite;
 import io.relais.spi.Batch;
 import io.relais.storage.Backup;
 import io.relais.telemetry.history.Corrections;

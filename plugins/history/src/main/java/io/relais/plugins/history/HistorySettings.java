@@ -1,5 +1,6 @@
 package io.relais.plugins.history;
 
+import io.relais.plugins.history.file.HistoryCheck;
 import io.relais.server.config.Applies;
 import io.relais.server.config.Effect;
 import io.relais.spi.Key;

@@ -1,4 +1,6 @@
-/// The built-in database for points, in DuckDB.
+/// The built-in time series database, which uses DuckDB. Start with `DuckHistory`.
+///
+/// The subpackages are layers. ARCHITECTURE.md lists them, and `LayersTest` checks their order.
 @NullMarked
 package io.relais.plugins.history;
 

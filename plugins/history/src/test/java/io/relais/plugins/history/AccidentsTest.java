@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.file.HistoryCheck;
 import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.Damage;
 import io.relais.telemetry.history.PendingDeletion;

@@ -2,6 +2,9 @@ package io.relais.plugins.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.plugins.history.retention.RetentionClock;
+import io.relais.plugins.history.table.Columns;
+import io.relais.plugins.history.table.Tables;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.Query;

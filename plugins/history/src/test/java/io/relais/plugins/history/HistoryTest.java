@@ -3,6 +3,10 @@ package io.relais.plugins.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.retention.RetentionClock;
+import io.relais.plugins.history.table.Tables;
+import io.relais.plugins.history.write.MeasurementWriter;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.ExportFormat;

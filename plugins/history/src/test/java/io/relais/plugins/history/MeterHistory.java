@@ -2,6 +2,7 @@ package io.relais.plugins.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.relais.plugins.history.retention.RetentionClock;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.Query;
@@ -23,20 +24,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// A history on disk with the single rule `meter`, and with clocks that the test sets.
-final class MeterHistory implements AutoCloseable {
-  static final String NAME = "meter";
-  static final long MINUTE = 60_000;
-  static final long HOUR = 60 * MINUTE;
-  static final long DAY = 24 * HOUR;
-  static final long YEAR = 365 * DAY;
-  static final long START = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
+public final class MeterHistory implements AutoCloseable {
+  public static final String NAME = "meter";
+  public static final long MINUTE = 60_000;
+  public static final long HOUR = 60 * MINUTE;
+  public static final long DAY = 24 * HOUR;
+  public static final long YEAR = 365 * DAY;
+  public static final long START = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
 
   private static final HistorySettings SETTINGS =
       new HistorySettings(Duration.ofDays(30), 10_000, 256 << 20, Duration.ofSeconds(60));
 
   final Path folder;
   final List<String> rejected = new ArrayList<>();
-  DuckHistory history;
+  public DuckHistory history;
 
   /// The true time.
   long now = START;
@@ -54,7 +55,7 @@ final class MeterHistory implements AutoCloseable {
   private long steady;
   private Rule rule = rule(20 * YEAR, 0);
 
-  MeterHistory(Path folder) {
+  public MeterHistory(Path folder) {
     this.folder = folder;
     history = create();
   }
@@ -93,7 +94,7 @@ final class MeterHistory implements AutoCloseable {
   }
 
   /// @param summaryMillis 0: summaries do not outlive their points
-  void setRetention(long pointMillis, long summaryMillis) {
+  public void setRetention(long pointMillis, long summaryMillis) {
     rule = rule(pointMillis, summaryMillis);
     history.change(SETTINGS, List.of(rule));
   }
@@ -148,7 +149,7 @@ final class MeterHistory implements AutoCloseable {
   }
 
   /// Lets time pass while the node runs, and finishes all maintenance.
-  void run(long millis) throws IOException {
+  public void run(long millis) throws IOException {
     now += millis;
     steady += millis;
     for (int turns = 0; !history.maintainOnce(); turns++) {
@@ -160,7 +161,7 @@ final class MeterHistory implements AutoCloseable {
     return point(millis, site, List.of(Point.Field.of(field, value)));
   }
 
-  static Point point(long millis, String site, List<Point.Field> fields) {
+  public static Point point(long millis, String site, List<Point.Field> fields) {
     return new Point(millis * 1_000_000, new TreeMap<>(Map.of("site", site)), fields);
   }
 
@@ -170,12 +171,12 @@ final class MeterHistory implements AutoCloseable {
     return new StreamBatch(NAME, 7, offset, ++offset, arrival, arrival, points, List.of());
   }
 
-  void write(List<Point> points) throws IOException {
+  public void write(List<Point> points) throws IOException {
     history.write(batch(points), (_, reason) -> rejected.add(reason));
   }
 
   /// Writes readings of `kwh` at the site `home`, with equal distances.
-  void write(long firstMillis, long distanceMillis, double... values) throws IOException {
+  public void write(long firstMillis, long distanceMillis, double... values) throws IOException {
     List<Point> points = new ArrayList<>();
     for (double value : values) {
       points.add(point(firstMillis + points.size() * distanceMillis, "home", "kwh", value));

@@ -9,6 +9,7 @@ import static io.relais.plugins.history.MeterHistory.YEAR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.relais.plugins.history.write.MeasurementWriter;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.Query;

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.relais.plugins.history.HistoryModel.CurveId;
 import io.relais.plugins.history.HistoryModel.Keep;
+import io.relais.plugins.history.file.HistoryCheck;
 import io.relais.spi.Point;
 import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.Query;

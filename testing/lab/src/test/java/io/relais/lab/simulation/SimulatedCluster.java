@@ -2,8 +2,8 @@ package io.relais.lab.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.cluster.NodeRemoved;
 import io.relais.cluster.SimulatedDisk;
+import io.relais.cluster.membership.NodeRemoved;
 import io.relais.cluster.peer.Roster;
 import io.relais.storage.ClusterFormats;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.relais.node.Isolation;
+import io.relais.node.builtin.Isolation;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.Passwords;
-import io.relais.manager.CertificateAuthority;
+import io.relais.manager.secrets.CertificateAuthority;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.EmbeddedRelais;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.api.Json;
-import io.relais.manager.Programs;
+import io.relais.manager.host.Programs;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.WarmProgram;
 import io.relais.systemtests.clients.Certificates;

@@ -62,7 +62,7 @@ class ModulesTest {
           mayUse("protocol"),
           mayUse("formats"),
           mayUse("spi"),
-          mayUse("runtime", "formats"),
+          mayUse("runtime", "formats", "api"),
           mayUse("api"),
           mayUse("storage", "protocol", "spi"),
           mayUse("cluster", "runtime", "protocol", "storage"),
@@ -274,7 +274,8 @@ class ModulesTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(DescribedPredicate.alwaysTrue(), RELEASED_SUPERTYPES)
-            .ignoreDependency(BrokerLayersTest.IN_A_LAYER, BrokerLayersTest.SHARED);
+            .ignoreDependency(BrokerLayersTest.IN_A_LAYER, BrokerLayersTest.SHARED)
+            .ignoreDependency(LayersTest.IN_A_LAYER, LayersTest.SHARED);
 
     rule.check(Product.CLASSES);
   }
@@ -314,7 +315,9 @@ class ModulesTest {
     var rule =
         noClasses()
             .that()
-            .resideInAnyPackage("io.relais.storage..", "io.relais.cluster")
+            .resideInAnyPackage("io.relais.storage..", "io.relais.cluster..")
+            .and()
+            .resideOutsideOfPackages("io.relais.cluster.log", "io.relais.cluster.peer")
             .and()
             .haveSimpleNameNotStartingWith("Cluster") // these find the other nodes
             .should()

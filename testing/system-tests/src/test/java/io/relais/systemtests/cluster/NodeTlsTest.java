@@ -9,7 +9,7 @@ import io.relais.cluster.peer.NodeTls;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
-import io.relais.node.ClusterCertificates;
+import io.relais.node.store.ClusterCertificates;
 import io.relais.server.config.ClusterTlsConfiguration;
 import io.relais.systemtests.WarmProgram;
 import io.relais.testkit.ServerProcess;

@@ -3,7 +3,7 @@ package io.relais.systemtests.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.relais.manager.Programs;
+import io.relais.manager.host.Programs;
 import io.relais.testkit.Commands;
 import io.relais.testkit.RelaisProcess;
 import java.io.IOException;

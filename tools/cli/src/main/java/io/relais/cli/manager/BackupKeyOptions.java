@@ -1,8 +1,8 @@
 package io.relais.cli.manager;
 
 import io.relais.cli.ctl.PassphraseOption;
-import io.relais.manager.Backup;
-import io.relais.manager.InvalidInputException;
+import io.relais.manager.group.Backup;
+import io.relais.manager.group.InvalidInputException;
 import io.relais.server.config.SecretsConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.relais.cli.manager;
 
-import io.relais.manager.Group;
-import io.relais.manager.InvalidInputException;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.InvalidInputException;
 import java.io.Console;
 import java.util.List;
 import java.util.Objects;

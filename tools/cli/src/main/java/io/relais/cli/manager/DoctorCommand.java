@@ -2,8 +2,8 @@ package io.relais.cli.manager;
 
 import io.relais.api.LoginTime;
 import io.relais.cli.ctl.RunningNode;
-import io.relais.manager.Doctor;
-import io.relais.manager.InvalidInputException;
+import io.relais.manager.group.InvalidInputException;
+import io.relais.manager.host.Doctor;
 import io.relais.node.FileCheck;
 import io.relais.server.config.ConfigurationLoader;
 import java.io.IOException;

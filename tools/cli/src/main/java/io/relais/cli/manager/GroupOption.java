@@ -1,8 +1,8 @@
 package io.relais.cli.manager;
 
-import io.relais.manager.GroupFiles;
-import io.relais.manager.Home;
-import io.relais.manager.InvalidInputException;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Home;
+import io.relais.manager.group.InvalidInputException;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;

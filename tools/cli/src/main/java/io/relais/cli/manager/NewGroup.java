@@ -1,10 +1,10 @@
 package io.relais.cli.manager;
 
 import io.relais.api.Json;
-import io.relais.manager.Group;
-import io.relais.manager.GroupFiles;
-import io.relais.manager.InvalidInputException;
 import io.relais.manager.ManagedGroup;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.InvalidInputException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

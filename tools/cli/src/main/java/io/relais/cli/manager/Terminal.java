@@ -1,6 +1,6 @@
 package io.relais.cli.manager;
 
-import io.relais.manager.Dialog;
+import io.relais.manager.group.Dialog;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.relais.cli.screens;
 
 import io.relais.cli.screens.Tty.Row;
 import io.relais.cli.screens.Tty.Style;
-import io.relais.manager.InvalidInputException;
+import io.relais.manager.group.InvalidInputException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

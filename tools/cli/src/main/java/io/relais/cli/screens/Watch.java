@@ -1,9 +1,9 @@
 package io.relais.cli.screens;
 
-import io.relais.manager.Group;
-import io.relais.manager.GroupFiles;
 import io.relais.manager.GroupStatus;
 import io.relais.manager.ManagedGroup;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

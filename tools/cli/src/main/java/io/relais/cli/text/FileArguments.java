@@ -1,6 +1,6 @@
 package io.relais.cli.text;
 
-import io.relais.manager.PrivateFile;
+import io.relais.manager.group.PrivateFile;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

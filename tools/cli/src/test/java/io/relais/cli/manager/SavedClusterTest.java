@@ -2,11 +2,11 @@ package io.relais.cli.manager;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.manager.Group;
-import io.relais.manager.GroupFiles;
-import io.relais.manager.Home;
-import io.relais.manager.Instance;
 import io.relais.manager.ManagedGroup;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Home;
+import io.relais.manager.group.Instance;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,0 +1,224 @@
+package io.relais.cluster.checkpoint;
+
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.PrivateFiles;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Copies of a node's tables, each made after a certain entry of the log. The log continues after
+/// the newest one, and other nodes download it. A node also starts from it if its own tables end at
+/// an unknown place, as after a power cut.
+///
+/// Two checkpoints are kept, so there is always one while the next is being created. Each is a
+/// folder, named after the entry.
+///
+/// Owner: any thread. The lock of this object protects the folder. [#newest] does not wait for it.
+public final class Checkpoints {
+  private static final int KEPT = 2;
+  private static final String DOWNLOADED = ".downloaded";
+
+  private final TableEngine engine;
+  private final Path folder;
+  private final Path unfinished;
+  private final Path held;
+  private final Path download;
+  private volatile Position newest = Position.NONE;
+
+  /// Deletes what an earlier process has left incomplete.
+  public Checkpoints(Path folder, TableEngine engine) throws IOException {
+    this.engine = engine;
+    this.folder = folder;
+    this.unfinished = folder.resolveSibling("checkpoint.new");
+    this.held = folder.resolveSibling("checkpoints.sent");
+    this.download = held.resolve("download");
+    DataDirectory.delete(unfinished);
+    DataDirectory.delete(held);
+    PrivateFiles.createFolder(folder);
+    PrivateFiles.createFolder(held);
+    noteNewest();
+  }
+
+  /// Returns [Position#NONE] if there is none.
+  public Position newest() {
+    return newest;
+  }
+
+  private void noteNewest() {
+    List<Path> all = all();
+    newest = all.isEmpty() ? Position.NONE : position(all.getLast());
+  }
+
+  public synchronized List<Position> newestFirst() {
+    return all().reversed().stream().map(one -> position(one)).toList();
+  }
+
+  /// Makes this checkpoint the newest one.
+  public synchronized void deleteAfter(Position kept) throws IOException {
+    for (Path one : all().reversed()) {
+      if (position(one).equals(kept)) {
+        return;
+      }
+      delete(one);
+    }
+  }
+
+  /// Renames it first, so that a crash cannot leave half a checkpoint.
+  private void delete(Path checkpoint) throws IOException {
+    Path doomed = Files.createTempDirectory(held, "old").resolve("checkpoint");
+    Files.move(checkpoint, doomed, StandardCopyOption.ATOMIC_MOVE);
+    noteNewest();
+    release(doomed);
+  }
+
+  /// Creates a checkpoint of the tables.
+  ///
+  /// @param at the last entry that the tables contain
+  public void make(Tables tables, Position at) throws IOException {
+    begin(tables);
+    finish(at);
+  }
+
+  /// The quick part of [#make], during which the tables must not change. Only one at a time.
+  void begin(Tables tables) throws IOException {
+    DataDirectory.delete(unfinished);
+    tables.checkpoint(unfinished);
+  }
+
+  /// The rest.
+  void finish(Position at) throws IOException {
+    finish(unfinished, path(at));
+  }
+
+  /// The folder for a checkpoint that is downloaded. Call [#accept] when it is complete.
+  Path download() {
+    return download;
+  }
+
+  /// @throws StoreFailure if the files in this folder are damaged
+  void verify(Path checkpoint) throws IOException {
+    engine.verify(checkpoint);
+  }
+
+  /// Completes a downloaded checkpoint. Before it is used, the log must be emptied, because the
+  /// entries between its end and the checkpoint are missing. See [#useDownloaded].
+  ///
+  /// @param name as [#hold] has returned it on the other node
+  public synchronized void accept(String name) throws IOException {
+    Path to = folder.resolve(name + DOWNLOADED);
+    position(to); // a wrong name ends here
+    DataDirectory.delete(to);
+    finish(download, to);
+  }
+
+  public synchronized boolean isNewestDownloaded() {
+    List<Path> all = all();
+    return !all.isEmpty() && all.getLast().toString().endsWith(DOWNLOADED);
+  }
+
+  /// The log has been emptied, so the newest checkpoint is like one of this node.
+  public synchronized void useDownloaded() throws IOException {
+    Path newest = all().getLast();
+    Files.move(newest, path(position(newest)), StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.sync(folder);
+  }
+
+  /// Moves all checkpoints into a folder that does not exist yet.
+  public synchronized void moveTo(Path target) throws IOException {
+    Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.createFolder(folder);
+    noteNewest();
+  }
+
+  public synchronized void clear() throws IOException {
+    for (Path one : all()) {
+      delete(one);
+    }
+  }
+
+  private synchronized void finish(Path from, Path to) throws IOException {
+    PrivateFiles.syncAll(from);
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.sync(folder);
+    noteNewest();
+    List<Path> all = all();
+    for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
+      delete(old);
+    }
+  }
+
+  /// Null if there is no checkpoint.
+  public synchronized @Nullable Path newestFolder() {
+    List<Path> all = all();
+    return all.isEmpty() ? null : all.getLast();
+  }
+
+  /// Copies the newest checkpoint into an empty folder, if there is one.
+  ///
+  /// @throws StoreFailure if a part of the checkpoint is missing
+  public synchronized void copyNewest(Path into) throws IOException {
+    Path checkpoint = newestFolder();
+    if (checkpoint != null) {
+      engine.checkCheckpoint(checkpoint);
+      engine.copy(checkpoint, into);
+    }
+  }
+
+  /// Keeps the newest checkpoint until [#release], so that somebody can read its files.
+  ///
+  /// @return null if there is none
+  synchronized @Nullable Path hold() throws IOException {
+    List<Path> all = all();
+    if (all.isEmpty()) {
+      return null;
+    }
+    Path reader = Files.createTempDirectory(held, "to");
+    Path copy = Files.createDirectory(reader.resolve(all.getLast().getFileName()));
+    engine.copy(all.getLast(), copy);
+    return copy;
+  }
+
+  void release(Path copy) throws IOException {
+    Path reader = copy.getParent();
+    if (reader != null) {
+      DataDirectory.delete(reader);
+    }
+  }
+
+  private List<Path> all() {
+    try (Stream<Path> all = Files.list(folder)) {
+      return all.sorted().toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException("The checkpoints in " + folder + " cannot be listed", e);
+    }
+  }
+
+  /// The names have the same order as the positions.
+  private Path path(Position at) {
+    return folder.resolve("%019d-%d".formatted(at.index(), at.term()));
+  }
+
+  private static Position position(Path checkpoint) {
+    return position(checkpoint.getFileName().toString());
+  }
+
+  /// @param folderName as [#hold] has returned it
+  public static Position position(String folderName) {
+    String name = folderName.replace(DOWNLOADED, "");
+    int dash = name.indexOf('-');
+    try {
+      return new Position(
+          Long.parseLong(name.substring(dash + 1)), Long.parseLong(name.substring(0, dash)));
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException("'" + name + "' is not a valid checkpoint name", e);
+    }
+  }
+}

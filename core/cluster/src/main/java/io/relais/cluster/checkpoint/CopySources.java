@@ -1,0 +1,47 @@
+package io.relais.cluster.checkpoint;
+
+import io.relais.cluster.peer.Presence;
+import io.relais.runtime.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the node from which this node copies a checkpoint. The leader comes first, because it
+/// keeps its log for the copy. A node whose copy was unusable is left out for a while.
+///
+/// Owner: its monitor.
+final class CopySources {
+  static final Duration LEFT_OUT = Duration.ofSeconds(15);
+
+  private final Clock clock;
+  private final Map<String, Long> unusableNanos = new HashMap<>();
+
+  CopySources(Clock clock) {
+    this.clock = clock;
+  }
+
+  /// @return null if no node can be tried now
+  synchronized @Nullable String choose(String leader, Map<String, Presence> others) {
+    unusableNanos.values().removeIf(nanos -> clock.nanos() - nanos >= LEFT_OUT.toNanos());
+    Presence leading = others.get(leader);
+    boolean isLeaderDamaged = leading != null && leading.health().isDamaged();
+    List<String> candidates =
+        others.values().stream()
+            .filter(Presence::isHealthy)
+            .map(Presence::node)
+            .sorted()
+            .collect(Collectors.toCollection(ArrayList::new));
+    // The damage may be in a file that the checkpoint does not have.
+    candidates.add(isLeaderDamaged ? candidates.size() : 0, leader);
+    candidates.removeAll(unusableNanos.keySet());
+    return candidates.isEmpty() ? null : candidates.getFirst();
+  }
+
+  synchronized void onUnusable(String source) {
+    unusableNanos.put(source, clock.nanos());
+  }
+}

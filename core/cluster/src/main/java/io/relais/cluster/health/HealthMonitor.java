@@ -1,0 +1,109 @@
+package io.relais.cluster.health;
+
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.membership.Majority;
+import io.relais.cluster.membership.Membership;
+import io.relais.cluster.membership.NodeRemoved;
+import io.relais.cluster.peer.Presence;
+import io.relais.runtime.Clock;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when this node must stop for the good of its cluster: it is a clone, it has applied
+/// another log than the majority, it was removed, its log has closed, or its store is damaged and
+/// can be repaired.
+///
+/// Owner: the thread that starts the node, and afterwards the thread `relais-health`.
+public final class HealthMonitor {
+  /// The node runs this much longer, so that the others learn why it stops. A removed node may also
+  /// have to answer the request that removed it.
+  static final Duration REMOVAL_GRACE_PERIOD = Duration.ofMillis(1_200);
+
+  /// A log also closes when its node is removed or gives up its vote. The node learns that
+  /// meanwhile.
+  static final Duration CLOSED_LOG_GRACE_PERIOD = Duration.ofSeconds(5);
+
+  private final Path data;
+  private final KnownMembers members;
+  private final Clock clock;
+  private @Nullable IOException reason;
+  private long reasonNanos;
+  private @Nullable String closeReason;
+  private long closedNanos;
+
+  public HealthMonitor(Path data, KnownMembers members, Clock clock) {
+    this.data = data;
+    this.members = members;
+    this.clock = clock;
+  }
+
+  /// Whether the node will stop shortly, and so must not continue with its start.
+  public boolean isStopping() {
+    return reason != null;
+  }
+
+  /// @param closedBecause see [io.relais.cluster.log.ReplicatedLog#closeReason]
+  public void onLog(@Nullable String closedBecause) {
+    if (closeReason == null) {
+      closedNanos = clock.nanos();
+    }
+    closeReason = closedBecause;
+  }
+
+  /// @param voters the members that have a vote in the log now
+  /// @param original see [AddressClaims#original]
+  /// @param damage see [StoreHealth#failure]
+  /// @throws IOException why the node must stop now
+  public void step(
+      Presence own,
+      Majority cluster,
+      Set<String> voters,
+      @Nullable String original,
+      @Nullable StoreFailure damage)
+      throws IOException {
+    IOException found = reason;
+    if (found == null) {
+      reason = findReason(own, cluster, voters, original, damage);
+      reasonNanos = clock.nanos();
+    } else if (clock.nanos() - reasonNanos >= REMOVAL_GRACE_PERIOD.toNanos()) {
+      throw found;
+    }
+  }
+
+  private @Nullable IOException findReason(
+      Presence own,
+      Majority cluster,
+      Set<String> voters,
+      @Nullable String original,
+      @Nullable StoreFailure damage)
+      throws IOException {
+    if (members.isRemoved()) {
+      return new NodeRemoved(data);
+    }
+    if (original != null) {
+      // Stored, because a supervisor would start the clone again until the real node is down.
+      members.enter(Membership.Phase.CLONE);
+      return new IOException(
+          "The node '%s' is still running at %s. %s"
+              .formatted(own.node(), original, Membership.cloneAdvice(data)));
+    }
+    List<String> contradicting = cluster.contradicting(own);
+    if (!contradicting.isEmpty()) {
+      return new IOException(
+          "This node has applied log entries that %s do not have, which can happen after restoring snapshots taken at different times. Its data directory %s is kept. To continue with their data, move that directory away and start this node again. To continue with this node's data and lose what they have stored since, stop all nodes, run `relais cluster recover` here, and move their data directories away"
+              .formatted(String.join(" and ", contradicting), data.toAbsolutePath().normalize()));
+    }
+    if (damage != null && cluster.canRepair(own.node(), voters)) {
+      return new IOException(members.onDamage(damage));
+    }
+    if (closeReason != null && clock.nanos() - closedNanos >= CLOSED_LOG_GRACE_PERIOD.toNanos()) {
+      return new IOException(closeReason);
+    }
+    return null;
+  }
+}

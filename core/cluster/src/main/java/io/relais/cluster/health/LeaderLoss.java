@@ -1,0 +1,30 @@
+package io.relais.cluster.health;
+
+import java.time.Duration;
+
+/// Decides when to warn that the cluster has lost its leader. A planned transfer also leaves the
+/// cluster without a leader for a moment, and only the former leader knows that it was planned.
+///
+/// Owner: the applier.
+public final class LeaderLoss {
+  /// A transfer that takes longer has failed.
+  static final Duration GRACE = Duration.ofSeconds(3);
+
+  private boolean hadLeader;
+  private boolean isWarningPending;
+  private long lostNanos;
+
+  /// True once for each loss that outlasts [#GRACE].
+  public boolean needsWarning(boolean hasLeader, long nowNanos) {
+    if (hasLeader != hadLeader) {
+      hadLeader = hasLeader;
+      isWarningPending = !hasLeader;
+      lostNanos = nowNanos;
+    }
+    if (!isWarningPending || nowNanos - lostNanos < GRACE.toNanos()) {
+      return false;
+    }
+    isWarningPending = false;
+    return true;
+  }
+}

@@ -1,0 +1,144 @@
+package io.relais.cluster.health;
+
+import io.relais.runtime.Clock;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compares the state of this node with that of the others. Each entry of the log reports the
+/// digest that its sender had after an earlier entry.
+///
+/// Two different digests do not say which node is wrong. So a node that sees another digest reports
+/// its own for the same entry. A node is wrong only if a majority has one and the same other
+/// digest. Only reports from after the start of this node count. Otherwise, nodes that restart
+/// together could each be outvoted by the earlier runs of the others.
+///
+/// An outvoted node is declared wrong only when its own digest is in the log. The node stops then,
+/// and the others need that digest to raise an alarm.
+///
+/// Owner: the applier. Any thread may call [#differing]. Limits: it remembers [#KEPT] entries.
+public final class ReplicaCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaCheck.class);
+  private static final int KEPT = 4_096;
+  private static final int OWED_MAX = 8;
+  private static final long SHOWN_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  /// The digest of a node's state after the entry with this index.
+  public record Report(long index, long digest) {
+    public static final Report NONE = new Report(-1, 0);
+  }
+
+  private static final class Applied {
+    final Report own;
+    final Map<String, Long> others = new TreeMap<>();
+    boolean isReported; // or owed
+    boolean isInLog; // the report of this node
+    List<String> contradicting = List.of(); // a majority, or empty
+
+    Applied(Report own) {
+      this.own = own;
+    }
+  }
+
+  private final Clock clock;
+  private final String node;
+  private final Supplier<Set<String>> voters;
+  private final LinkedHashMap<Long, Applied> recent = new LinkedHashMap<>();
+  private final ArrayDeque<Report> owed = new ArrayDeque<>();
+  private final Map<String, Long> differedNanos = new ConcurrentHashMap<>();
+
+  /// @param voters only these count for the majority
+  public ReplicaCheck(String node, Supplier<Set<String>> voters, Clock clock) {
+    this.clock = clock;
+    this.node = node;
+    this.voters = voters;
+  }
+
+  public void onApplied(long index, long digest) {
+    recent.put(index, new Applied(new Report(index, digest)));
+    if (recent.size() > KEPT) {
+      recent.pollFirstEntry();
+    }
+  }
+
+  /// A node that has started reports at once, because its checkpoint may be damaged.
+  public void onStarted() {
+    owed.add(nextReport());
+  }
+
+  public boolean owesReport() {
+    return !owed.isEmpty();
+  }
+
+  /// What the next entry of this node reports.
+  public Report nextReport() {
+    if (!owed.isEmpty()) {
+      return owed.remove();
+    }
+    Map.Entry<Long, Applied> last = recent.lastEntry();
+    if (last == null) {
+      return Report.NONE;
+    }
+    last.getValue().isReported = true;
+    return last.getValue().own;
+  }
+
+  /// @param isRecent false while this node replays old entries
+  /// @return the majority that contradicts this node. Empty if there is none
+  public List<String> onReport(String from, Report report, boolean isRecent) {
+    Applied applied = recent.get(report.index);
+    if (applied == null) {
+      return List.of();
+    }
+    if (from.equals(node)) {
+      applied.isInLog |= report.equals(applied.own);
+    } else if (isRecent) {
+      compare(applied, from, report);
+    }
+    return applied.isInLog ? applied.contradicting : List.of();
+  }
+
+  private void compare(Applied applied, String from, Report report) {
+    applied.others.put(from, report.digest);
+    if (report.digest == applied.own.digest) {
+      return;
+    }
+    if (!differing().contains(from)) {
+      LOG.error(
+          "After entry {}, the data on {} differs from the data on this node", report.index, from);
+    }
+    differedNanos.put(from, clock.nanos());
+    if (!applied.isReported && owed.size() < OWED_MAX) {
+      applied.isReported = true;
+      owed.add(applied.own);
+    }
+    Set<String> judges = voters.get();
+    List<String> same =
+        applied.others.entrySet().stream()
+            .filter(other -> other.getValue() == report.digest)
+            .map(Map.Entry::getKey)
+            .filter(judges::contains)
+            .toList();
+    // At least two, because one node alone proves nothing.
+    if (same.size() > Math.max(1, judges.size() / 2)) {
+      applied.contradicting = same;
+    }
+  }
+
+  /// See `ClusterView.differing`.
+  public Set<String> differing() {
+    if (differedNanos.isEmpty()) {
+      return Set.of();
+    }
+    differedNanos.values().removeIf(nanos -> clock.nanos() - nanos > SHOWN_NANOS);
+    return Set.copyOf(differedNanos.keySet());
+  }
+}

@@ -1,0 +1,81 @@
+package io.relais.cluster.health;
+
+import io.relais.storage.State;
+import io.relais.storage.StreamState;
+import io.relais.storage.table.Tables;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/// Returns the disk space of deleted data. The tables merge their files only while new data
+/// arrives, so a node that has become quiet would keep that space for good.
+///
+/// The files are rewritten when they are more than twice as large as their live data, so the work
+/// is less than it took to write the deleted data. The estimate of the live data is incomplete. So
+/// the bytes that remain after a rewrite count as live, and do not cause another rewrite.
+///
+/// Owner: the applier.
+public final class SpaceReclaimer {
+  static final long CHECK_INTERVAL_MILLIS = 20_000;
+
+  /// More than a write buffer, which the tables free by themselves.
+  static final long TOLERATED_BYTES = 80 << 20;
+
+  private static final int QUEUE_ENTRY_BYTES = 40;
+
+  private final Tables tables;
+  private final LongSupplier liveBytes;
+  private long checkedAtMillis;
+  private boolean wasWasteful; // at the last check
+  private boolean isReclaiming;
+  private long liveBytesAtReclaim;
+  private long unexplainedBytes;
+
+  public SpaceReclaimer(Tables tables, State state) {
+    this(tables, () -> liveBytes(state));
+  }
+
+  SpaceReclaimer(Tables tables, LongSupplier liveBytes) {
+    this.tables = tables;
+    this.liveBytes = liveBytes;
+  }
+
+  private static long liveBytes(State state) {
+    return state.sizes().bytes()
+        + state.sizes().heapBytes()
+        + state.sizes().queuedMessages() * QUEUE_ENTRY_BYTES
+        + Stream.concat(state.streams().all().stream(), state.replayStreams().all().stream())
+            .mapToLong(StreamState::bytes)
+            .sum();
+  }
+
+  /// Called between batches.
+  ///
+  /// @return whether a rewrite has ended since the last call
+  public boolean poll(long nowMillis) {
+    if (nowMillis - checkedAtMillis < CHECK_INTERVAL_MILLIS) {
+      return false;
+    }
+    checkedAtMillis = nowMillis;
+    OptionalLong fileBytes = tables.settledBytes();
+    if (fileBytes.isEmpty()) {
+      return false;
+    }
+    boolean hasEnded = isReclaiming;
+    if (hasEnded) {
+      isReclaiming = false;
+      unexplainedBytes = Math.max(0, fileBytes.getAsLong() - 2 * liveBytesAtReclaim);
+    }
+    long live = liveBytes.getAsLong();
+    long excess = Math.max(0, fileBytes.getAsLong() - 2 * live);
+    unexplainedBytes = Math.min(unexplainedBytes, excess);
+    boolean isWasteful = excess > unexplainedBytes + TOLERATED_BYTES;
+    if (isWasteful && wasWasteful) { // a busy node often merges its files in between
+      isReclaiming = true;
+      liveBytesAtReclaim = live;
+      tables.reclaim();
+    }
+    wasWasteful = isWasteful && !isReclaiming;
+    return hasEnded;
+  }
+}

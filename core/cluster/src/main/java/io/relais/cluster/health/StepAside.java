@@ -1,0 +1,120 @@
+package io.relais.cluster.health;
+
+import io.relais.cluster.membership.LeaderRequest;
+import io.relais.runtime.Clock;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lets a node with a nearly full disk stop taking part in the log, so that the others can accept
+/// messages again. To the others it is then like a node that is down: it keeps its seat, and
+/// catches up when it returns.
+///
+/// Disks tend to fill together. So it steps aside only with the consent of the leader, and returns
+/// when the other voters with room are no majority any more. Messages are then refused, but
+/// consumers can still empty their queues.
+///
+/// Owner: the thread of the [HealthMonitor]. Any thread may call [#isAside] and [#refusesClients].
+public final class StepAside {
+  private static final Logger LOG = LoggerFactory.getLogger(StepAside.class);
+
+  /// For the last commands of the clients that were sent away.
+  static final Duration LEAVING = Duration.ofSeconds(1);
+
+  /// How long the others may lack a majority before this node returns. An election is shorter.
+  static final Duration GRACE = Duration.ofSeconds(3);
+
+  /// The node that steps aside.
+  public interface Node {
+    /// Hands over the leadership, and sends the clients to other nodes.
+    void handOver();
+
+    /// See [PeerView#pauseLog].
+    void pauseLog(boolean isPaused);
+  }
+
+  private enum Phase {
+    VOTING,
+    LEAVING,
+    ASIDE,
+    /// It votes, but takes no clients until it has caught up. So it does not slow publishers down.
+    RETURNING
+  }
+
+  private final Node node;
+  private final LeaderRequest consent;
+  private final Clock clock;
+  private volatile Phase phase = Phase.VOTING;
+  private long leftNanos;
+  private long target; // the entry that a returning node must apply; negative: not known yet
+  private long sparedNanos; // when the others last had a majority with room
+
+  public StepAside(Node node, LeaderRequest consent, Clock clock) {
+    this.node = node;
+    this.consent = consent;
+    this.clock = clock;
+  }
+
+  public boolean isAside() {
+    return phase == Phase.ASIDE;
+  }
+
+  public boolean refusesClients() {
+    return phase != Phase.VOTING;
+  }
+
+  /// @param isSpared see `Majority.hasRoomWithout`
+  /// @param applied the index of the last entry that this node has applied
+  /// @param newest that of the cluster; negative while this node knows no leader
+  public void step(boolean isDiskFull, boolean isSpared, long applied, long newest) {
+    long now = clock.nanos();
+    if (isSpared) {
+      sparedNanos = now;
+    }
+    if (phase == Phase.RETURNING) {
+      catchUp(applied, newest);
+    }
+    if (phase == Phase.VOTING || phase == Phase.RETURNING) {
+      if (!isDiskFull || !isSpared) {
+        consent.reset();
+      } else if (consent.isGranted()) {
+        leave();
+      }
+    } else if (!isDiskFull) {
+      LOG.info("The disk has room again, so this node catches up with the others");
+      resume();
+    } else if (now - sparedNanos > GRACE.toNanos()) {
+      LOG.warn(
+          "The other nodes with free disk space do not form a majority, so this node votes despite its full disk");
+      resume();
+    } else if (phase == Phase.LEAVING && now - leftNanos >= LEAVING.toNanos()) {
+      node.pauseLog(true);
+      phase = Phase.ASIDE;
+    }
+  }
+
+  /// The target stays fixed, because a busy cluster is always a little ahead.
+  private void catchUp(long applied, long newest) {
+    if (target < 0) {
+      target = newest;
+    }
+    if (target >= 0 && applied >= target) {
+      phase = Phase.VOTING;
+    }
+  }
+
+  private void leave() {
+    LOG.warn("The disk is nearly full, so this node steps aside until it has room again");
+    phase = Phase.LEAVING;
+    node.handOver();
+    leftNanos = clock.nanos();
+    sparedNanos = leftNanos;
+  }
+
+  private void resume() {
+    phase = Phase.RETURNING;
+    target = -1;
+    consent.reset();
+    node.pauseLog(false);
+  }
+}

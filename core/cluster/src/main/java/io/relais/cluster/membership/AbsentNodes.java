@@ -1,0 +1,110 @@
+package io.relais.cluster.membership;
+
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.storage.Command;
+import io.relais.storage.State;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// On the leader: takes away the sessions and exclusive filters of nodes that are silent or were
+/// removed.
+///
+/// Owner: the applier.
+public final class AbsentNodes {
+  private static final Logger LOG = LoggerFactory.getLogger(AbsentNodes.class);
+
+  /// If the leader does not hear from a node for this time, the node loses its sessions. Its
+  /// clients may be on other nodes, and their wills are due.
+  public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final int ENTRY_CHARS_MAX = 1 << 20; // client IDs can be long
+
+  private final String node;
+  private final State state;
+  private final ReplicatedLog log;
+  private final @Nullable KnownMembers members; // null: nobody is ever removed
+  private final Interval looks;
+  private final ArrayDeque<Command> left = new ArrayDeque<>(); // still to be sent
+  private boolean mayHaveUnknownOwners = true; // finding them reads every session
+
+  public AbsentNodes(
+      String node, State state, ReplicatedLog log, @Nullable KnownMembers members, Clock clock) {
+    this.looks = new Interval(clock, CHECK_INTERVAL);
+    looks.endAfter(CHECK_INTERVAL);
+    this.node = node;
+    this.state = state;
+    this.log = log;
+    this.members = members;
+  }
+
+  /// The state has forgotten a removed node. A last claim of that node may have come just before.
+  public void onNodeGone() {
+    mayHaveUnknownOwners = true;
+  }
+
+  /// @return the commands to send now, if any
+  public List<Command> poll() {
+    if (!left.isEmpty()) {
+      return List.of(left.remove());
+    }
+    if (!looks.tryStart()) {
+      return List.of();
+    }
+    for (String silent : log.silent(SILENCE_MAX)) {
+      List<String> clients = state.ownedBefore(silent, Long.MAX_VALUE);
+      if (!clients.isEmpty()) {
+        LOG.warn(
+            "{} is not responding: its {} clients are treated as disconnected",
+            silent,
+            clients.size());
+        return release(silent, state.incarnation(silent) + 1, clients);
+      }
+    }
+    if (members != null && node.equals(log.leader())) {
+      for (String known :
+          mayHaveUnknownOwners ? state.nodes() : new TreeSet<>(state.startedNodes())) {
+        if (!members.roster().has(known)) {
+          List<String> clients = state.ownedBefore(known, Long.MAX_VALUE);
+          return clients.isEmpty()
+              ? List.of(new Command.NodeGone(known))
+              : release(known, Long.MAX_VALUE, clients);
+        }
+      }
+      mayHaveUnknownOwners = false;
+    }
+    return List.of();
+  }
+
+  /// First gives the node a new incarnation. So if it is still alive, the others ignore what it
+  /// sends.
+  ///
+  /// @param before the sessions of incarnations below this one are released
+  private List<Command> release(String absent, long before, List<String> clients) {
+    long next = state.incarnation(absent) + 1;
+    left.addAll(disown(absent, before, clients));
+    return List.of(new Command.NodeUp(absent, next), left.remove());
+  }
+
+  /// The commands that release sessions, each small enough for an entry.
+  public static List<Command.Disown> disown(String owner, long before, List<String> clients) {
+    List<Command.Disown> commands = new ArrayList<>();
+    for (int from = 0, to = 0; from < clients.size(); from = to) {
+      for (long chars = 0;
+          to < clients.size() && to - from < Command.DISOWNED_MAX && chars < ENTRY_CHARS_MAX;
+          to++) {
+        chars += clients.get(to).length();
+      }
+      commands.add(new Command.Disown(owner, before, List.copyOf(clients.subList(from, to))));
+    }
+    return commands;
+  }
+}

@@ -1,0 +1,186 @@
+package io.relais.cluster.membership;
+
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.membership.Membership.Phase;
+import io.relais.cluster.peer.Roster;
+import io.relais.storage.Command;
+import io.relais.storage.Documents;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What this node knows about the members of its cluster. It learns of changes from the log and
+/// from other nodes, and keeps the newest [Roster] in its [Membership].
+///
+/// In the state, each version of the roster is a document. Only one change can create the next
+/// version, so two changes at the same time cannot overwrite each other.
+///
+/// Owner: any thread. Changes hold its monitor.
+public final class KnownMembers {
+  private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
+  public static final String COLLECTION = "members";
+
+  /// Keeps the membership for the next start.
+  public interface Storage {
+    void write(Membership next) throws IOException;
+
+    /// Makes the next start read all table files, and compare their checksums.
+    default void requestVerification() throws IOException {}
+  }
+
+  private final ClusterSettings settings;
+  private final Storage storage;
+  private final Consumer<Throwable> failed;
+  private volatile boolean isRemoved;
+  private volatile @Nullable Membership membership; // null: no cluster yet
+  private Consumer<Roster> follower = unused -> {};
+
+  /// @throws IOException if the data directory does not fit the configuration
+  public KnownMembers(
+      ClusterSettings settings,
+      @Nullable Membership stored,
+      Storage storage,
+      Consumer<Throwable> failed)
+      throws IOException {
+    this.settings = settings;
+    this.storage = storage;
+    this.failed = failed;
+    if (stored != null) {
+      stored.check(settings);
+    }
+    this.membership = stored;
+  }
+
+  /// Passes on the roster now, and after each change.
+  public synchronized void followBy(Consumer<Roster> next) {
+    follower = next;
+    next.accept(roster());
+  }
+
+  /// Null if this node has not found its cluster yet.
+  public @Nullable Membership membership() {
+    return membership;
+  }
+
+  /// Without a cluster, the nodes of the configuration.
+  public Roster roster() {
+    Membership own = membership;
+    return own == null ? settings.configured() : own.roster();
+  }
+
+  public boolean isRemoved() {
+    return isRemoved;
+  }
+
+  public synchronized void forget() {
+    membership = null;
+    follower.accept(roster());
+  }
+
+  public synchronized void set(Membership next) throws IOException {
+    storage.write(next);
+    membership = next;
+    follower.accept(next.roster());
+  }
+
+  /// Stores how far this node has come, unless it was removed.
+  public synchronized void enter(Phase phase) throws IOException {
+    if (!isRemoved()) {
+      set(Objects.requireNonNull(membership).in(phase));
+    }
+  }
+
+  /// Prepares the next start of a node that exits because of its store. A read error may be
+  /// temporary, and may affect all nodes, so it does not mark the data as damaged.
+  ///
+  /// @return why the node exits
+  public String onDamage(StoreFailure damage) {
+    if (!damage.isReadError()) {
+      markAsDiffering();
+      return "The store is damaged. %s. Check the disk. At its next start, this node copies the data from the other nodes"
+          .formatted(damage.getMessage());
+    }
+    try {
+      storage.requestVerification();
+    } catch (IOException e) {
+      LOG.error(
+          "This node could not record the read error, so it may fail again after its next start",
+          e);
+    }
+    return "The disk has failed a read. %s. Check the disk. At its next start, this node verifies its data"
+        .formatted(damage.getMessage());
+  }
+
+  /// Makes the next start replace this node's data with a copy from the other nodes.
+  public void markAsDiffering() {
+    try {
+      enter(Phase.DIFFERING);
+    } catch (IOException e) {
+      LOG.error(
+          "This node could not mark its data as invalid. Move its data directory away before it starts again",
+          e);
+    }
+  }
+
+  /// Takes over a roster of this cluster, unless a newer one is known.
+  public synchronized void learn(Roster roster) {
+    Membership own = membership;
+    if (own == null || isRemoved() || roster.version() <= own.roster().version()) {
+      return;
+    }
+    Membership next = own.with(roster);
+    try {
+      set(next);
+    } catch (IOException e) {
+      failed.accept(new LogFailure("The members of the cluster cannot be stored: " + e, e));
+      return;
+    }
+    if (roster.format() == own.roster().format()) {
+      LOG.info("The members of the cluster are now {}", roster);
+    } else {
+      LOG.info("The cluster now uses format {}. Its members are {}", roster.format(), roster);
+    }
+    if (next.phase() == Phase.REMOVED) {
+      isRemoved = true;
+    }
+  }
+
+  /// Takes over the newest roster in the state.
+  public void learn(Documents documents) {
+    Map.Entry<String, String> newest =
+        documents.all(COLLECTION).subMap(id(0), true, id(Long.MAX_VALUE), true).lastEntry();
+    if (newest != null) {
+      learn(Roster.decode(newest.getValue()));
+    }
+  }
+
+  /// The command that stores a roster, unless its version exists.
+  public Command change(Roster next) {
+    return new Command.PutDocument(COLLECTION, id(next.version()), true, next.encode());
+  }
+
+  /// Whether the roster has another address for this node than its configuration.
+  public boolean hasMoved() {
+    Roster.Seat own = roster().seats().get(settings.node());
+    return own != null && !isRemoved() && !own.isAt(settings.address());
+  }
+
+  /// The command that stores the address of this node.
+  public Command storeAddress() {
+    return change(roster().withMoved(settings.node(), settings.address()));
+  }
+
+  public static boolean isChange(Command command) {
+    return command instanceof Command.PutDocument put && put.collection().equals(COLLECTION);
+  }
+
+  /// Names the cluster, because a restored backup contains the rosters of another one.
+  private String id(long version) {
+    return "%s/%019d".formatted(Objects.requireNonNull(membership).cluster(), version);
+  }
+}

@@ -1,0 +1,42 @@
+package io.relais.cluster.membership;
+
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Repeats a request to the leader until it is granted, without blocking its caller.
+///
+/// Owner: the thread of the state machine that uses it.
+public final class LeaderRequest {
+  private static final Duration RETRY = Duration.ofMillis(300);
+
+  private final Supplier<CompletableFuture<Boolean>> send;
+  private final Interval retries;
+  private @Nullable CompletableFuture<Boolean> response;
+
+  /// @param send begins one attempt, whose result says whether the leader has agreed
+  public LeaderRequest(Supplier<CompletableFuture<Boolean>> send, Clock clock) {
+    this.send = send;
+    this.retries = new Interval(clock, RETRY);
+  }
+
+  /// Call this repeatedly. It begins the next attempt when that is due.
+  public boolean isGranted() {
+    if (response != null && response.isDone() && !response.join()) {
+      response = null;
+      retries.endAfter(RETRY);
+    }
+    if (response == null && retries.tryStart()) {
+      response = send.get();
+    }
+    return response != null && response.getNow(false);
+  }
+
+  /// Forgets the response, so that the leader must agree again.
+  public void reset() {
+    response = null;
+  }
+}

@@ -1,0 +1,138 @@
+package io.relais.cluster.membership;
+
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Presence.Standing;
+import io.relais.cluster.peer.Roster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// The membership of a node in its cluster, as the node remembers it. See `MembershipFiles`.
+///
+/// @param cluster a random id from the creation of the cluster. Nodes with different ids do not
+///   accept each other's entries
+/// @param node the name of the node that this data belongs to
+/// @param roster the newest members that the node has heard of
+/// @param logType a cluster keeps the type of log that it was created with
+public record Membership(Phase phase, UUID cluster, String node, Roster roster, String logType) {
+  private static final String FORMAT = "relais cluster 2";
+
+  /// How far the node has come.
+  public enum Phase {
+    /// It creates the cluster. The others have nothing yet.
+    CREATING,
+    /// It has no log. The others may still count it as a voter, if it has lost its data.
+    JOINING,
+    /// It is copying the log. It can get its vote at any moment, so it keeps what it has.
+    COPYING,
+    /// It has all data and votes.
+    MEMBER,
+    /// Its data is damaged, or differs from that of a majority. It votes without applying entries
+    /// until the leader has taken its vote away.
+    DIFFERING,
+    /// Its data directory is a copy, and the real member was running. It must never join.
+    CLONE,
+    /// It was removed from the cluster. Its data must not be used again.
+    REMOVED
+  }
+
+  public Membership in(Phase next) {
+    return new Membership(next, cluster, node, roster, logType);
+  }
+
+  public Membership with(Roster newer) {
+    Roster.Seat before = roster.seats().get(node);
+    Roster.Seat after = newer.seats().get(node);
+    boolean stays = before != null && after != null && before.since() == after.since();
+    return new Membership(stays ? phase : Phase.REMOVED, cluster, node, newer, logType);
+  }
+
+  /// Whether a node belongs to the same cluster.
+  public boolean includes(Presence other) {
+    return other.cluster().equals(cluster.toString());
+  }
+
+  public static String cloneAdvice(Path data) {
+    return "The data directory %s is a copy: another process was already running as this member, so this node cannot join the cluster. To add a node, give it an empty data directory and another node.id. To move the member here, stop the other process, and replace this directory with the data directory of that process. To use the copy on its own, run `relais cluster recover` with a configuration that has no cluster"
+        .formatted(data.toAbsolutePath().normalize());
+  }
+
+  /// Whether an operator has replaced this cluster, by a recovery or from a backup. The data of a
+  /// node that waits for a repair is then of no use.
+  public boolean isReplacedBy(Collection<Presence> others) {
+    // A restored node creates its cluster only when all nodes respond.
+    boolean doAllRespond = others.size() == roster.names().size() - 1;
+    return others.stream()
+            .noneMatch(other -> includes(other) && other.standing() == Standing.MEMBER)
+        && others.stream()
+            .filter(other -> !includes(other) && other.roster().has(node))
+            .anyMatch(
+                other -> other.hasLeader() || doAllRespond && other.standing() == Standing.ALONE);
+  }
+
+  /// @return null if [#encode] has not written this
+  public static @Nullable Membership decode(String text) {
+    List<String> lines = text.lines().toList();
+    if (lines.size() < 6 || !lines.getFirst().matches(FORMAT + "( \\w+)?")) {
+      return null;
+    }
+    String logType = lines.getFirst().substring(FORMAT.length()).strip();
+    try {
+      return new Membership(
+          Phase.valueOf(lines.get(1)),
+          UUID.fromString(lines.get(2)),
+          lines.get(3),
+          Roster.decode(String.join("\n", lines.subList(4, lines.size()))),
+          logType.isEmpty() ? Presence.OWN_LOG : logType);
+    } catch (IllegalArgumentException corrupt) {
+      return null;
+    }
+  }
+
+  public String encode() {
+    String first = logType.equals(Presence.OWN_LOG) ? FORMAT : FORMAT + " " + logType;
+    return String.join("\n", first, phase.name(), cluster.toString(), node, roster.encode(), "");
+  }
+
+  /// Whether another node may have the data. The others copy theirs from a cluster's first node.
+  public boolean hasOtherCopies() {
+    return phase != Phase.CREATING && roster.names().size() > 1;
+  }
+
+  /// Checks the configuration against this membership.
+  ///
+  /// @throws IOException if the data belongs to another node, or this node was removed, has another
+  ///   type of log, or has another address and no data
+  public void check(ClusterSettings settings) throws IOException {
+    Path data = settings.data();
+    String nodeNow = settings.node();
+    if (!node.equals(nodeNow)) {
+      throw new IOException(
+          "The data directory %s belongs to the node '%s', but this node is '%s' (node.id). Give each node its own data directory"
+              .formatted(data.toAbsolutePath().normalize(), node, nodeNow));
+    }
+    Roster.Seat seat = roster.seats().get(node);
+    if (seat == null || phase == Phase.REMOVED) {
+      throw new NodeRemoved(data);
+    }
+    if (phase == Phase.CLONE) {
+      throw new IOException(cloneAdvice(data));
+    }
+    if (!logType.equals(settings.logType())) {
+      throw new IOException(
+          "The cluster was created with %s, but this node has %s. Configure this node to match the cluster. To move a cluster to another log, see docs/external-log.md"
+              .formatted(
+                  ClusterSettings.settingFor(logType),
+                  ClusterSettings.settingFor(settings.logType())));
+    }
+    // Without data, it may be a second machine with the same name, which would take the vote away.
+    if (phase == Phase.JOINING && !seat.isAt(settings.address())) {
+      throw new IOException(
+          "The configuration has %s=%s, but the cluster knows this node at %s. Restore the previous address. To move a node without its data, remove it from the cluster and add it again"
+              .formatted(node, Roster.written(settings.address()), Roster.written(seat.address())));
+    }
+  }
+}

@@ -1,0 +1,263 @@
+package io.relais.cluster.ordering;
+
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.health.DiskSpace;
+import io.relais.cluster.health.SpaceReclaimer;
+import io.relais.cluster.ordering.Requests.Read;
+import io.relais.cluster.ordering.Requests.Request;
+import io.relais.cluster.ordering.Requests.Submission;
+import io.relais.cluster.state.Generation;
+import io.relais.cluster.state.NodeState;
+import io.relais.cluster.state.SyncSchedule;
+import io.relais.storage.Command;
+import io.relais.storage.State;
+import io.relais.storage.StateSizes;
+import io.relais.storage.StoreLimits;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies commands on a single node, in the order in which they arrive. Commands that arrive while
+/// a batch is being applied form the next one. After a batch is written and synced, each loop gets
+/// its answers with one task.
+public final class LocalOrder implements Order {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalOrder.class);
+
+  /// The size of a batch is limited, because several copies of it are in memory while it is
+  /// written. Wills and delayed messages count when they are published.
+  private static final long BATCH_BYTES = NodeState.BATCH_BYTES;
+
+  private static final long IDLE_MILLIS_MAX = 1_000;
+
+  private final NodeState own;
+  private final State state;
+  private final Requests requests;
+  private final long incarnation;
+  private final DiskSpace space;
+  private final SpaceReclaimer reclaimer;
+  private final SyncSchedule syncSchedule;
+
+  // Used only by the applier.
+  private final ArrayDeque<Request> batch = new ArrayDeque<>();
+  private final List<Request> answers = new ArrayList<>();
+  private final List<Request> unsynced = new ArrayList<>(); // to be answered with the next sync
+
+  /// Also releases the sessions that had a connection when the node last stopped.
+  public LocalOrder(String node, NodeState own, Requests requests, long reserveBytes) {
+    long opening = own.clock.nanos();
+    own.resumeTime(0);
+    this.own = own;
+    this.state = own.state;
+    this.requests = requests;
+    this.syncSchedule = own.syncSchedule;
+    this.space = new DiskSpace(own.tables, reserveBytes);
+    this.reclaimer = new SpaceReclaimer(own.tables, state);
+    this.incarnation = state.incarnation(node) + 1;
+    state.beginBatch(own.clock.millis());
+    apply(new Command.NodeUp(node, incarnation));
+    if (Generation.isUnused(state)) {
+      apply(Generation.storeNewest());
+    }
+    state.commit(own.clock.millis());
+    disownAll(node);
+    StateSizes restored = state.sizes();
+    if (restored.sessions() > 0 || restored.retainedMessages() > 0) {
+      LOG.info(
+          "Restored {} sessions with {} subscriptions and {} messages, {} retained messages and {}"
+              + " delayed messages in {} ms",
+          restored.sessions(),
+          restored.subscriptions(),
+          restored.queuedMessages(),
+          restored.retainedMessages(),
+          restored.delayedMessages(),
+          (own.clock.nanos() - opening) / 1_000_000);
+    }
+  }
+
+  @Override
+  public void begin(StoreLimits limits) {
+    apply(new Command.SetLimits(limits));
+    state.commit(own.clock.millis());
+  }
+
+  private void apply(Command command) {
+    state.apply(command, own.logTimeMillis());
+  }
+
+  /// On a single node, all sessions with an owner belonged to an earlier run of this node. Its name
+  /// may have been different then: the default is the host name, which changes if a container is
+  /// created again.
+  private void disownAll(String node) {
+    int ended = disown(node, incarnation);
+    for (String other : state.nodes()) {
+      if (!other.equals(node)) {
+        ended += disown(other, Long.MAX_VALUE);
+        apply(new Command.NodeGone(other));
+        state.commit(own.clock.millis());
+      }
+    }
+    if (ended > 0) {
+      LOG.info("{} clients were connected when this node last stopped", ended);
+    }
+  }
+
+  private int disown(String owner, long before) {
+    List<String> clients = state.ownedBefore(owner, before);
+    for (int from = 0; from < clients.size(); from += Command.DISOWNED_MAX) {
+      int to = Math.min(clients.size(), from + Command.DISOWNED_MAX);
+      apply(new Command.Disown(owner, before, List.copyOf(clients.subList(from, to))));
+      state.commit(own.clock.millis());
+    }
+    return clients.size();
+  }
+
+  @Override
+  public void run(Closing closing) {
+    while (true) {
+      boolean isClosing = closing.isUnderWay();
+      if (!step(isClosing)) {
+        if (isClosing) {
+          return;
+        }
+        requests.await(pauseNanos());
+      }
+    }
+  }
+
+  /// One step of [#run]. It applies at most one batch, and never waits for requests.
+  ///
+  /// @return false if there was nothing to do
+  boolean step(boolean isClosing) {
+    requests.answerDeferred(state);
+    long now = own.logTimeMillis();
+    boolean lingers = !isClosing && syncSchedule.isLingering(now);
+    requests.setPolling(lingers);
+    if (Requests.areOnlyAcknowledgements(batch)) {
+      requests.gather(batch, BATCH_BYTES);
+    }
+    space.poll(now);
+    reclaimer.poll(now);
+    boolean isSyncDue = now >= syncSchedule.dueMillis();
+    boolean isBatchDue =
+        lingers && !isSyncDue ? !Requests.areOnlyAcknowledgements(batch) : !batch.isEmpty();
+    if (isBatchDue || state.nextDueMillis() <= now || state.hasGarbage()) {
+      apply(now);
+      return true;
+    }
+    if (isSyncDue || (isClosing && syncSchedule.isPending())) {
+      sync(now);
+      return true;
+    }
+    if (!lingers) {
+      syncSchedule.endLinger();
+    }
+    return false;
+  }
+
+  /// The time until the next step, unless a request wakes the applier.
+  long pauseNanos() {
+    long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.wakeMillis());
+    return TimeUnit.MILLISECONDS.toNanos(
+        Math.clamp(dueMillis - own.logTimeMillis(), 1, IDLE_MILLIS_MAX));
+  }
+
+  private void sync(long now) {
+    own.commit();
+    syncSchedule.onSync(now);
+    requests.answer(unsynced);
+  }
+
+  private static boolean canWaitForInterval(Request request) {
+    return request instanceof Submission submission
+        && SyncSchedule.canWaitForInterval(submission.command);
+  }
+
+  /// Applies requests until the batch is large enough for a write. The rest stays for the next
+  /// batch.
+  private void apply(long now) {
+    long before = state.position();
+    state.beginBatch(own.clock.millis());
+    boolean awaited = own.applyWhatIsDue(now);
+    List<Request> applied = new ArrayList<>(batch.size());
+    while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) { // due ones leave room
+      Request request = batch.remove();
+      if (request instanceof Submission submission) {
+        if (space.hasRoomFor(submission, false)) {
+          submission.onApplied(state.apply(submission.command, now));
+        } else {
+          submission.outcome = DiskSpace.FULL;
+        }
+      }
+      awaited |= request.isAwaited() && !canWaitForInterval(request);
+      if (request.isAcknowledgement()) {
+        syncSchedule.onAcknowledgement();
+      }
+      applied.add(request);
+    }
+    boolean hasChanged = state.position() != before;
+    if (hasChanged) {
+      syncSchedule.onUnsyncedWrite();
+    }
+    boolean syncs = awaited || now >= syncSchedule.dueMillis();
+    if (syncs) {
+      sync(now);
+    } else if (hasChanged) {
+      state.commitLater(own.clock.millis());
+    }
+    if (awaited && state.sizes().queuedMessages() > 0) {
+      syncSchedule.beginLinger(own.logTimeMillis());
+      requests.setPolling(true);
+    }
+    requests.ask(applied, state);
+    for (Request request : applied) {
+      if (syncs || request instanceof Read<?> || canWaitForInterval(request)) {
+        answers.add(request);
+      } else {
+        unsynced.add(request);
+        syncSchedule.onOutcomeHeld(now);
+      }
+    }
+    // Effects come before answers. So if a client publishes again after an acknowledgement, the new
+    // message comes after them.
+    own.effects.flush();
+    requests.onApplied(applied);
+    requests.answer(answers);
+  }
+
+  @Override
+  public void close() {}
+
+  @Override
+  public boolean isDiskFull() {
+    return space.isFull();
+  }
+
+  @Override
+  public DiskSpace space() {
+    return space;
+  }
+
+  @Override
+  public long silentMillis() {
+    return 0;
+  }
+
+  @Override
+  public boolean isShared() {
+    return false;
+  }
+
+  @Override
+  public @Nullable ClusterView cluster() {
+    return null;
+  }
+
+  @Override
+  public long incarnation() {
+    return incarnation;
+  }
+}

@@ -1,0 +1,68 @@
+package io.relais.cluster.ordering;
+
+import io.relais.cluster.ordering.Requests.Read;
+import io.relais.cluster.ordering.Requests.Request;
+import io.relais.storage.State;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Serves the reads of queues, replays and retained messages in turn, so that their pages need
+/// little memory even if all clients read at once. A page counts from its read until its loop has
+/// handled it, so no read waits for a client.
+///
+/// Owner: the applier. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one page.
+public final class PageReads {
+  /// Small enough that the garbage collector rarely has to copy pages.
+  public static final long BYTES_MAX = 512 << 10;
+
+  private final ArrayDeque<Read<?>> deferred = new ArrayDeque<>();
+  private final AtomicLong bytes = new AtomicLong();
+  private final Runnable wakeApplier;
+  private volatile boolean hasDeferred;
+
+  PageReads(Runnable wakeApplier) {
+    this.wakeApplier = wakeApplier;
+  }
+
+  /// Whether another page may go to a loop.
+  boolean hasRoom() {
+    return bytes.get() < BYTES_MAX;
+  }
+
+  /// @return whether the read must wait for [#readDeferred]
+  boolean defers(Read<?> read) {
+    if (deferred.isEmpty() && hasRoom()) {
+      return false;
+    }
+    deferred.add(read);
+    hasDeferred = true;
+    return true;
+  }
+
+  /// @return the reads that have got their page
+  List<Request> readDeferred(State state) {
+    if (deferred.isEmpty()) {
+      return List.of();
+    }
+    List<Request> done = new ArrayList<>();
+    while (!deferred.isEmpty() && hasRoom()) {
+      Read<?> read = deferred.remove();
+      read.ask(state);
+      done.add(read);
+    }
+    hasDeferred = !deferred.isEmpty();
+    return done;
+  }
+
+  void charge(long pageBytes) {
+    bytes.addAndGet(pageBytes);
+  }
+
+  void release(long pageBytes) {
+    if (bytes.addAndGet(-pageBytes) < BYTES_MAX && hasDeferred) {
+      wakeApplier.run();
+    }
+  }
+}

@@ -1,0 +1,901 @@
+package io.relais.cluster.ordering;
+
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.checkpoint.CheckpointKeeper;
+import io.relais.cluster.health.DiskSpace;
+import io.relais.cluster.health.Lag;
+import io.relais.cluster.health.LeaderLoss;
+import io.relais.cluster.health.ReplicaCheck;
+import io.relais.cluster.health.SlowNodes;
+import io.relais.cluster.health.SpaceReclaimer;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.membership.AbsentNodes;
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.membership.Majority;
+import io.relais.cluster.membership.Membership;
+import io.relais.cluster.membership.RecoveryAdvice;
+import io.relais.cluster.ordering.Requests.Read;
+import io.relais.cluster.ordering.Requests.Request;
+import io.relais.cluster.ordering.Requests.Submission;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.state.ArrivedEntry;
+import io.relais.cluster.state.EntryApplier;
+import io.relais.cluster.state.Generation;
+import io.relais.cluster.state.LogEntry;
+import io.relais.cluster.state.NodeState;
+import io.relais.protocol.ReasonCode;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.runtime.Clock;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
+import io.relais.storage.Command.Served;
+import io.relais.storage.CommandCodec;
+import io.relais.storage.DropReason;
+import io.relais.storage.Outcome;
+import io.relais.storage.State;
+import io.relais.storage.StoreLimits;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies commands in the order that all nodes of a cluster share. The commands of this node's
+/// loops go into the log, one entry at a time. Every node applies all entries of the log, including
+/// its own. After that, the node that sent the entry answers its loops.
+///
+/// Owner: the applier. The thread of the log delivers entries, and another one sends them.
+public final class ReplicatedOrder implements Order {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedOrder.class);
+  private static final int ENTRIES_WAITING_MAX = 64;
+  private static final int BYTES_WAITING_MAX = 8 << 20;
+
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(2);
+
+  /// While commands of this node wait, or are on their way and may have to be sent again.
+  private static final long SENT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /// While this node may soon have to send an entry without commands.
+  private static final long DUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final long IDLE_MILLIS = 500;
+
+  /// How long a command may wait for others if no client is waiting for it. An entry costs far more
+  /// than the commands in it.
+  private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /// How long the node tries to send its last entries when it stops. Without a majority, this
+  /// cannot succeed.
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// An external log also grows by heartbeats, and only a checkpoint at a later entry lets the
+  /// server delete them. So the leader sends an entry after this time without one.
+  private static final long QUIET_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
+
+  /// Added to the clock, see [#nextIncarnation].
+  private static final int INCARNATION_STEP_MAX = 1_000_000;
+
+  private static final Outcome TOO_LARGE =
+      new Outcome.Refused(
+          ReasonCode.QUOTA_EXCEEDED,
+          DropReason.TOO_LARGE,
+          "Too large for an entry in the cluster's log");
+
+  private static final Outcome TOO_NEW =
+      new Outcome.Refused(
+          ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, DropReason.NOT_RECORDED, NOT_FINALIZED);
+
+  private final Clock clock;
+  private final String node;
+  private final EntryApplier entries;
+  private final NodeState own;
+  private final State state;
+  private final Requests requests;
+  private final ReplicatedLog log;
+  private final boolean isExternal;
+  private final boolean isReplicated;
+  private final LinkedBlockingQueue<ArrivedEntry> arrived =
+      new LinkedBlockingQueue<>(ENTRIES_WAITING_MAX);
+  private final Semaphore room = new Semaphore(BYTES_WAITING_MAX); // until they are applied
+  private final ExecutorService sender;
+  private final RandomGenerator random;
+  private volatile long incarnation;
+  private volatile boolean closed;
+  private final @Nullable CheckpointKeeper checkpoints; // null: entries are never forgotten
+  private final @Nullable PeerView peers;
+  private final @Nullable KnownMembers members;
+  private final AbsentNodes absent;
+  private final SpaceReclaimer reclaimer;
+  private final ReplicaCheck check;
+  private final SlowNodes slow;
+  private final Lag lag = new Lag();
+  private final DiskSpace space;
+
+  // Used only by the applier.
+  private final List<Request> fresh = new ArrayList<>();
+  private final ArrayDeque<Request> gathered = new ArrayDeque<>();
+  private long gatheredNanos; // since when there are some
+  private volatile @Nullable Proposal sent; // others ask for its time
+  private boolean joined;
+  private volatile boolean hasTime; // until then, its entries must not advance the log time
+  private @Nullable Iterator<Command.Disown> toDisown; // while it joins; null: not known yet
+  private long madeNanos; // the last entry of this node
+  private long sequence;
+  private final LeaderLoss leaderLoss = new LeaderLoss();
+  private @Nullable String leader; // as it was last told
+
+  /// Starts to read the log.
+  public ReplicatedOrder(
+      String node,
+      EntryApplier entries,
+      Requests requests,
+      ReplicatedLog.Source log,
+      @Nullable CheckpointKeeper checkpoints,
+      @Nullable PeerView peers,
+      @Nullable KnownMembers members,
+      long reserveBytes) {
+    this(
+        node,
+        entries,
+        requests,
+        log,
+        checkpoints,
+        peers,
+        members,
+        reserveBytes,
+        Executors.newSingleThreadExecutor(Thread.ofPlatform().name("relais-log").factory()),
+        new SplittableRandom());
+  }
+
+  /// @param sender calls the log, which can block. It is shut down with this
+  public ReplicatedOrder(
+      String node,
+      EntryApplier entries,
+      Requests requests,
+      ReplicatedLog.Source log,
+      @Nullable CheckpointKeeper checkpoints,
+      @Nullable PeerView peers,
+      @Nullable KnownMembers members,
+      long reserveBytes,
+      ExecutorService sender,
+      RandomGenerator random) {
+    this.sender = sender;
+    this.random = random;
+    this.node = node;
+    this.entries = entries;
+    this.own = entries.own;
+    this.clock = own.clock;
+    this.madeNanos = clock.nanos();
+    this.state = own.state;
+    this.requests = requests;
+    this.checkpoints = checkpoints;
+    this.peers = peers;
+    this.members = members;
+    this.space = new DiskSpace(own.tables, reserveBytes);
+    this.reclaimer = new SpaceReclaimer(own.tables, state);
+    this.check = new ReplicaCheck(node, this::voters, clock);
+    this.slow = new SlowNodes(() -> peers == null ? List.of() : peers.present().values());
+    this.incarnation = nextIncarnation();
+    this.log = log.open(new LogReader());
+    this.isExternal = this.log.external() != null;
+    this.isReplicated = !isExternal || Objects.requireNonNull(this.log.external()).isReplicated();
+    this.absent = new AbsentNodes(node, state, this.log, members, clock);
+  }
+
+  /// Passes entries from the thread of the log to the applier.
+  private final class LogReader implements ReplicatedLog.Replica {
+    @Override
+    public Position newestCheckpoint() {
+      return checkpoints == null ? Position.NONE : checkpoints.newest();
+    }
+
+    @Override
+    public void apply(Position at, byte[] entry) {
+      applyCached(at, ByteBuffer.wrap(entry));
+    }
+
+    @Override
+    public void applyCached(Position at, ByteBuffer entry) {
+      if (closed) {
+        return;
+      }
+      try {
+        var next = new ArrivedEntry(at, entry);
+        room.acquire(permits(next));
+        arrived.put(next);
+        requests.wake();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        if (!closed) {
+          throw new IllegalStateException("An entry of the log would be left out", e);
+        }
+      }
+    }
+
+    @Override
+    public Position makeCheckpoint() {
+      return checkpoints == null ? Position.NONE : checkpoints.begin(space.isFull());
+    }
+
+    /// The checkpoint is opened when the state starts again, see [#mustReopen].
+    @Override
+    public void fetchCheckpoint(String from) throws IOException {
+      if (checkpoints != null) {
+        checkpoints.fetch(from);
+      }
+    }
+  }
+
+  /// Applies entries until this node has caught up, and releases the sessions of its earlier runs.
+  /// Called on the thread that starts the node.
+  ///
+  /// @return false if the state must be opened again first, see [#mustReopen]
+  public boolean join() throws InterruptedException {
+    boolean hasJoined = false;
+    while (!hasJoined && !mustReopen()) {
+      hasJoined = joinStep(SENT_NANOS);
+    }
+    return hasJoined;
+  }
+
+  /// Whether a checkpoint of another node has arrived, or the log has closed itself.
+  public boolean mustReopen() {
+    return hasFetched() || log.hasClosed();
+  }
+
+  /// One step of [#join]. It applies at most one entry.
+  ///
+  /// @param waitNanos how long to wait for that entry
+  /// @return whether this node has joined
+  public boolean joinStep(long waitNanos) throws InterruptedException {
+    ArrivedEntry next =
+        sent == null ? arrived.poll() : arrived.poll(waitNanos, TimeUnit.NANOSECONDS);
+    if (next != null) {
+      apply(next);
+    }
+    space.poll(own.logTimeMillis());
+    sendAgainIfLost();
+    cancelEntryToFormerLeader();
+    if (checkpoints != null) {
+      checkpoints.poll(entries.last());
+    }
+    if (sent == null) {
+      sendNextOfJoin();
+    }
+    return joined;
+  }
+
+  /// When an entry of this node appears in the log, all entries before it have been applied. Until
+  /// then, the node may not know its last incarnation. If the new number is lower, all nodes ignore
+  /// the entry, and it starts over with a higher number, see [#beginAgain].
+  private void sendNextOfJoin() {
+    if (sequence == 0 || state.incarnation(node) != incarnation) {
+      toDisown = null;
+      hasTime = false;
+      send(List.of(new Command.NodeUp(node, incarnation)));
+      return;
+    }
+    if (!hasTime) {
+      own.resumeTime(reportedTimeMillis());
+      hasTime = true;
+      // Up to version 1.2, other nodes conclude from the first entry that this node's clock is far
+      // ahead, and would not count a downtime (see SystemClocks). This entry corrects that.
+      send(List.of());
+      return;
+    }
+    if (toDisown == null) {
+      List<String> clients = state.ownedBefore(node, incarnation);
+      if (!clients.isEmpty()) {
+        LOG.info("{} clients were connected when this node last stopped", clients.size());
+      }
+      toDisown = AbsentNodes.disown(node, incarnation, clients).iterator();
+    }
+    if (toDisown.hasNext()) {
+      send(List.of(toDisown.next()));
+    } else if (Generation.isUnused(state)) {
+      send(List.of(Generation.storeNewest()));
+    } else if (members != null && members.hasMoved()) { // again if another change came first
+      send(List.of(members.storeAddress()));
+    } else {
+      toDisown = null;
+      joined = true;
+      check.onStarted();
+    }
+  }
+
+  private long reportedTimeMillis() {
+    Membership membership = members == null ? null : members.membership();
+    if (peers == null || membership == null) {
+      return 0;
+    }
+    return peers.present().values().stream()
+        .filter(membership::includes)
+        .mapToLong(other -> other.health().logTimeMillis())
+        .max()
+        .orElse(0);
+  }
+
+  /// The log time, or 0 if this node has not caught up yet. Any thread.
+  public long knownTimeMillis() {
+    return hasTime ? own.logTimeMillis() : 0;
+  }
+
+  @Override
+  public void begin(StoreLimits limits) {
+    if (!state.hasLimits() || members != null && !state.limits().equals(limits)) {
+      send(List.of(new Command.SetLimits(limits)));
+    }
+  }
+
+  /// Stops reading the log, so that the state can be opened again.
+  public void abandon() {
+    closed = true;
+    arrived.clear(); // the log's thread may wait for room
+    room.release(BYTES_WAITING_MAX);
+    if (checkpoints != null) {
+      checkpoints.close();
+    }
+    sender.shutdownNow();
+    log.close();
+    entries.close();
+  }
+
+  @Override
+  public void run(Closing closing) {
+    while (!closing.isUnderWay()) {
+      if (!step(false)) {
+        requests.await(pauseNanos());
+      }
+    }
+    long closingNanos = clock.nanos();
+    while (clock.nanos() - closingNanos < CLOSE_NANOS) {
+      if (!step(true)) {
+        if (sent == null || isLeftAlone()) {
+          return;
+        }
+        requests.await(pauseNanos());
+      }
+    }
+  }
+
+  /// One step of [#run]. It applies at most one entry, and never waits.
+  ///
+  /// @return false if there was nothing to do
+  public boolean step(boolean isClosing) {
+    try {
+      return applyAndSend(isClosing);
+    } catch (StoreFailure e) {
+      if (!e.isDamage() || members == null || members.roster().names().size() == 1) {
+        throw e;
+      }
+      throw new StoreFailure(members.onDamage(e), e);
+    }
+  }
+
+  private boolean applyAndSend(boolean isClosing) {
+    ArrivedEntry next = arrived.poll();
+    if (next != null) {
+      apply(next);
+    }
+    // Also while entries of others come without end.
+    runHousekeeping();
+    boolean hasRead = requests.answerDeferred(state);
+    // Absent nodes come first, because there may always be commands of this node.
+    boolean isBusy =
+        !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
+    return next != null || hasRead || isBusy;
+  }
+
+  /// The time until the next step, unless an entry or a request arrives.
+  public long pauseNanos() {
+    if (sent != null || !gathered.isEmpty()) {
+      return SENT_NANOS;
+    }
+    boolean isDueSoon =
+        leader == null
+            || state.nextDueMillis() <= own.logTimeMillis() + IDLE_MILLIS
+            || state.awaitsBatchOf(node)
+            || check.owesReport();
+    return isDueSoon ? DUE_NANOS : TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS);
+  }
+
+  /// Whether it is useless to wait for the log, for example because all nodes stop together.
+  private boolean isLeftAlone() {
+    return members != null
+        && peers != null
+        && (members.isRemoved()
+            || silentMillis() > TimeUnit.NANOSECONDS.toMillis(SECOND_NANOS)
+                && !isExternal
+                && !reachesMajority(peers.present().keySet()));
+  }
+
+  private boolean reachesMajority(Set<String> present) {
+    Set<String> voters = log.status().voters();
+    return 2 * voters.stream().filter(one -> one.equals(node) || present.contains(one)).count()
+        > voters.size();
+  }
+
+  @Override
+  public void close() {
+    abandon();
+    if (peers != null) {
+      peers.close();
+    }
+  }
+
+  /// Tasks that are done from time to time.
+  private void runHousekeeping() {
+    space.poll(own.logTimeMillis());
+    slow.poll(clock.nanos());
+    reportLeader();
+    cancelEntryToFormerLeader();
+    if (hasFetched()) {
+      throw new StoreFailure(
+          "This node fell so far behind the others that it must restart from their state");
+    }
+    keepCheckpoints();
+  }
+
+  /// The sender may be waiting for a leader that has fallen silent.
+  private void cancelEntryToFormerLeader() {
+    Proposal waiting = sent;
+    String former = waiting == null ? null : waiting.formerLeader(log);
+    if (former != null && peers != null) {
+      peers.cancelEntry(former);
+    }
+  }
+
+  private void reportLeader() {
+    String now = log.leader();
+    if (now != null && !now.equals(leader)) {
+      own.replication.onLeader(now);
+      LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
+    }
+    leader = now;
+    if (leaderLoss.needsWarning(now != null, clock.nanos())) {
+      if (isExternal) {
+        LOG.warn("The cluster's log is not responding: nothing is acknowledged until it responds");
+      } else if (peers == null || !peers.isLogPaused()) {
+        LOG.warn(
+            "No node leads the cluster: nothing is acknowledged until a majority agrees on one");
+      }
+    }
+  }
+
+  private boolean hasFetched() {
+    return checkpoints != null && checkpoints.hasFetched();
+  }
+
+  private void keepCheckpoints() {
+    boolean hasShrunk = reclaimer.poll(own.logTimeMillis());
+    if (checkpoints != null) {
+      if (hasShrunk) {
+        checkpoints.renewAll();
+      }
+      checkpoints.poll(entries.last());
+      if (checkpoints.takeDue()) {
+        log.requestCheckpoint();
+      }
+    }
+  }
+
+  private boolean giveUpAbsentNodes() {
+    List<Command> commands = sent == null ? absent.poll() : List.of();
+    if (!commands.isEmpty()) {
+      send(commands);
+    }
+    return !commands.isEmpty();
+  }
+
+  // ---- sending
+
+  /// Sends the commands that the loops have submitted, if no other entry is on the way.
+  ///
+  /// @param now do not wait for more commands
+  /// @return whether anything was done
+  private boolean sendGathered(boolean now) {
+    boolean wasEmpty = gathered.isEmpty();
+    boolean hasRead = gather();
+    if (wasEmpty) {
+      gatheredNanos = clock.nanos();
+    }
+    if (sent != null) {
+      return hasRead;
+    }
+    if (gathered.isEmpty()) {
+      return hasRead || sendBecauseOfTime() || sendOwedReport();
+    }
+    boolean isAwaited = now || clock.nanos() - gatheredNanos >= LINGER_NANOS;
+    boolean needsEntry = false;
+    for (Request request : gathered) {
+      needsEntry |= request instanceof Submission || request.isAwaited();
+      isAwaited |= request.isAwaited() || request instanceof Read<?>;
+    }
+    if (!needsEntry) { // questions only
+      List<Request> questions = new ArrayList<>(gathered);
+      gathered.clear();
+      answer(questions);
+      return true;
+    }
+    if (isAwaited && (now || !holdsBack())) {
+      sendSome();
+      return true;
+    }
+    return hasRead;
+  }
+
+  /// Whether messages wait for a slow node. The lanes then fill up, and the loops stop reading from
+  /// publishers.
+  private boolean holdsBack() {
+    return slow.holdsBack(clock.nanos() - madeNanos)
+        && gathered.stream()
+            .anyMatch(
+                one ->
+                    one instanceof Submission submission
+                        && submission.bytes() > 0
+                        && !(submission.command instanceof Command.Claim));
+  }
+
+  /// Takes the requests that have arrived. Some questions are answered at once, even if an entry is
+  /// on its way.
+  ///
+  /// @return whether any were
+  private boolean gather() {
+    requests.gather(fresh, Long.MAX_VALUE); // lanes are congested before it is too much
+    if (fresh.isEmpty()) {
+      return false;
+    }
+    List<Request> pages = new ArrayList<>();
+    for (Request request : fresh) {
+      if (request instanceof Read<?> read && read.isImmediate) {
+        pages.add(request);
+      } else {
+        gathered.add(request);
+      }
+    }
+    fresh.clear();
+    if (pages.isEmpty()) {
+      return false;
+    }
+    answer(pages);
+    return true;
+  }
+
+  private void answer(List<Request> questions) {
+    requests.ask(questions, state);
+    requests.onApplied(questions);
+    requests.answer(questions);
+  }
+
+  /// Sends one entry of a reasonable size. The other commands wait for the next one.
+  private void sendSome() {
+    ByteWriter entry = beginEntry();
+    List<Request> some = new ArrayList<>(gathered.size());
+    boolean isFullElsewhere = isDiskFullElsewhere();
+    while (!gathered.isEmpty() && entry.length() < NodeState.BATCH_BYTES) {
+      Request next = gathered.remove();
+      if (next instanceof Submission submission) {
+        submission.refused = !add(submission, entry, isFullElsewhere);
+      }
+      some.add(next);
+    }
+    send(entry, some);
+  }
+
+  /// This is the last moment to refuse a command: what is in the log, all nodes must apply.
+  private boolean add(Submission submission, ByteWriter entry, boolean isFullElsewhere) {
+    if (!space.hasRoomFor(submission, isFullElsewhere)) {
+      submission.outcome = DiskSpace.FULL;
+      return false;
+    }
+    int before = entry.length();
+    CommandCodec.write(entry, submission.command);
+    boolean isTooNew = CommandCodec.formatOf(entry.array()[before]) > entry.array()[0];
+    if (isTooNew || entry.length() > log.entryBytesMax()) {
+      entry.cut(before);
+      submission.outcome = isTooNew ? TOO_NEW : TOO_LARGE;
+      return false;
+    }
+    return true;
+  }
+
+  /// If something is due and no node sends an entry, the leader sends one without commands. Its
+  /// time tells all nodes to do what is due.
+  private boolean sendBecauseOfTime() {
+    boolean isTime =
+        state.hasGarbage()
+            || state.nextDueMillis() <= own.logTimeMillis()
+            || isExternal && own.logTimeMillis() - state.logTimeMillis() > QUIET_MILLIS_MAX;
+    if (!isTime || !node.equals(log.leader())) {
+      return false;
+    }
+    send(List.of());
+    return true;
+  }
+
+  /// Even a node without clients must say which of two different replicas it agrees with, and that
+  /// it has outlived a message to the topic of a will. A new checkpoint needs a new entry too.
+  private boolean sendOwedReport() {
+    long quietNanos = clock.nanos() - madeNanos;
+    boolean isDue =
+        (check.owesReport() || checkpoints != null && checkpoints.needsEntry())
+                && quietNanos > SECOND_NANOS
+            || state.awaitsBatchOf(node) && quietNanos > LINGER_NANOS;
+    if (isDue) {
+      send(List.of());
+    }
+    return isDue;
+  }
+
+  private void send(List<Command> commands) {
+    ByteWriter entry = beginEntry();
+    commands.forEach(command -> CommandCodec.write(entry, command));
+    send(entry, List.of());
+  }
+
+  private ByteWriter beginEntry() {
+    sequence++;
+    madeNanos = clock.nanos();
+    return LogEntry.begin(
+        members == null ? ClusterFormats.OWN.newest() : members.roster().format(),
+        new Command.BeginBatch(node, incarnation, sequence),
+        hasTime ? own.logTimeMillis() : state.logTimeMillis(),
+        clock.millis(),
+        check.nextReport());
+  }
+
+  private void send(ByteWriter entry, List<Request> from) {
+    var proposal = new Proposal(sequence, entry.copy(), from, clock);
+    sent = proposal;
+    if (peers == null || !proposal.offer(log, peers)) {
+      proposal.send(log, sender);
+    }
+  }
+
+  private boolean sendAgainIfLost() {
+    Proposal waiting = sent;
+    boolean isLost = waiting != null && waiting.isLost(log);
+    if (waiting != null && isLost) {
+      waiting.send(log, sender);
+    }
+    return isLost;
+  }
+
+  // ---- applying
+
+  private void apply(ArrivedEntry next) {
+    LogEntry entry = next.take();
+    compare(entry);
+    Proposal waiting = sent;
+    boolean isOwn =
+        waiting != null
+            && entry.begin().node().equals(node)
+            && entry.begin().incarnation() == incarnation
+            && entry.begin().sequence() == waiting.sequence;
+    Iterator<Request> submitted = waiting != null && isOwn ? waiting.requests.iterator() : null;
+    boolean isRepeated =
+        !entries.apply(
+            next.at, entry, isOwn, (command, outcome) -> onApplied(command, outcome, submitted));
+    check.onApplied(next.at.index(), state.digest());
+    slow.onApplied(next.at.index(), next.size, clock.nanos());
+    if (checkpoints != null) {
+      checkpoints.onApplied(next.size);
+    }
+    own.effects.flush();
+    own.effects.applied(state.position());
+    room.release(permits(next));
+    if (waiting == null || !isOwn) {
+      return;
+    }
+    if (isRepeated) {
+      beginAgain(waiting);
+    } else {
+      own.replication.onApplied(clock.nanos() - waiting.madeNanos);
+      requests.ask(waiting.requests, state);
+      sent = null;
+      requests.onApplied(waiting.requests);
+      requests.answer(new ArrayList<>(waiting.requests));
+    }
+  }
+
+  /// A larger entry waits alone.
+  private static int permits(ArrivedEntry entry) {
+    return Math.min(entry.size, BYTES_WAITING_MAX);
+  }
+
+  private Set<String> voters() {
+    return members == null ? log.status().voters() : members.roster().voters();
+  }
+
+  /// Stops this node if a majority has another state. Its next start copies their data.
+  private void compare(LogEntry entry) {
+    List<String> majority = check.onReport(entry.begin().node(), entry.report(), joined);
+    if (majority.isEmpty()) {
+      return;
+    }
+    if (members != null) {
+      members.markAsDiffering();
+    }
+    throw new StoreFailure(
+        "After entry %d of the log, the data of this node differs from the data of %s. Check this node's disk and memory. At its next start, it copies their data"
+            .formatted(entry.report().index(), String.join(" and ", majority)));
+  }
+
+  /// The other nodes have taken away this node's sessions, and ignored its entry. It is sent again
+  /// under a new incarnation. If a client has connected to another node since, its commands are
+  /// refused one by one.
+  private void beginAgain(Proposal refused) {
+    if (joined) {
+      LOG.warn("The other nodes considered this node down: its clients must reconnect");
+    }
+    incarnation = nextIncarnation();
+    sent = null;
+    refused.requests.reversed().forEach(gathered::addFirst);
+  }
+
+  /// Includes a random number. Otherwise, a clock that was set back could give the same incarnation
+  /// twice, and this node would mistake entries of its earlier run for its own.
+  private long nextIncarnation() {
+    return Math.max(state.incarnation(node), clock.millis())
+        + 1
+        + random.nextInt(INCARNATION_STEP_MAX);
+  }
+
+  /// @param submitted the remaining requests of the entry, if this node has sent it
+  private void onApplied(Command command, Outcome outcome, @Nullable Iterator<Request> submitted) {
+    publish(command, outcome, submitted != null);
+    if (command instanceof Command.NodeGone) {
+      absent.onNodeGone();
+    }
+    if (members != null && KnownMembers.isChange(command)) {
+      members.learn(state.documents());
+      if (checkpoints != null) {
+        checkpoints.makeDue(); // so that a new member has little to replay
+      }
+    }
+    while (submitted != null && submitted.hasNext()) {
+      if (submitted.next() instanceof Submission submission && !submission.refused) {
+        submission.onApplied(outcome);
+        break;
+      }
+    }
+  }
+
+  /// Sends a message of another node to the transient sessions on this one. A message of this node
+  /// is sent by whoever submitted it. But if another node was chosen for one, it may die before it
+  /// has the message.
+  private void publish(Command command, Outcome outcome, boolean isOwn) {
+    if (!(command instanceof Command.Append append)
+        || !(outcome
+            instanceof
+            Outcome.Appended(int unused, boolean duplicate, List<SubscriptionFilter> queued))
+        || duplicate) {
+      return;
+    }
+    List<Served> served = append.served();
+    if (!isOwn) {
+      own.effects.publishedElsewhere(
+          state.position(),
+          append.message(),
+          served.stream().filter(one -> one.node().equals(node)).map(Served::group).toList(),
+          group ->
+              !queued.contains(group)
+                  && served.stream().noneMatch(one -> one.group().equals(group)));
+    } else if (!served.isEmpty()) {
+      own.effects.entrusted(state.position(), append.message(), served);
+    }
+  }
+
+  @Override
+  public boolean isDiskFull() {
+    return space.isFull() || isDiskFullElsewhere();
+  }
+
+  @Override
+  public DiskSpace space() {
+    return space;
+  }
+
+  private boolean isDiskFullElsewhere() {
+    return peers != null && peers.present().values().stream().anyMatch(Presence::isDiskFull);
+  }
+
+  @Override
+  public long silentMillis() {
+    Proposal waiting = sent;
+    return waiting == null ? 0 : waiting.waitedMillis();
+  }
+
+  @Override
+  public boolean isShared() {
+    return true;
+  }
+
+  @Override
+  public boolean isReplicated() {
+    return isReplicated;
+  }
+
+  @Override
+  public ClusterView cluster() {
+    ReplicatedLog.Status status = log.status();
+    ArrivedEntry next = arrived.peek();
+    long applied = next == null ? status.given() : Math.min(status.given(), next.at.index() - 1);
+    // The log does not learn of commits while the disk hangs, or while this node has stepped aside.
+    Map<String, Presence> others = peers == null ? Map.of() : peers.present();
+    long newest =
+        Math.max(
+            status.committed(), Majority.newestApplied(others, status.voters(), status.leader()));
+    return new ClusterView(
+        status.leader(),
+        status.voters(),
+        log.silent(AbsentNodes.SILENCE_MAX),
+        peers == null ? Map.of() : peers.addresses(),
+        newest,
+        applied,
+        log.external(),
+        slow.names(),
+        check.differing(),
+        obstacle(status, others),
+        lag.isBehind(applied, newest, clock.nanos()),
+        log.diskWait());
+  }
+
+  /// See [ClusterView#obstacle].
+  private @Nullable String obstacle(ReplicatedLog.Status status, Map<String, Presence> others) {
+    String leading = status.leader();
+    if (leading == null) {
+      return peers == null || isExternal ? null : missingMajority(status.voters(), others);
+    }
+    if (peers != null && !isExternal && peers.isSilentFor(leading, LEADER_SILENCE_MAX)) {
+      return "the leader %s at %s; check the network and its firewall"
+          .formatted(leading, peers.addresses().get(leading));
+    }
+    long waited = silentMillis();
+    return waited < SILENCE_MILLIS_MAX
+        ? null
+        : "the cluster's log, for which a change has waited %d s; check the disks and the network"
+            .formatted(waited / 1_000);
+  }
+
+  private @Nullable String missingMajority(Set<String> voters, Map<String, Presence> others) {
+    if (members != null && members.roster().isLostWith(Presence.empty(others.values()))) {
+      var here = new RecoveryAdvice.Copy(node, true, entries.last().index());
+      Membership membership = Objects.requireNonNull(members.membership());
+      return "a majority. " + new RecoveryAdvice(membership, here, others.values()).text();
+    }
+    var down = new TreeSet<>(voters);
+    down.remove(node);
+    down.removeAll(others.keySet());
+    return down.isEmpty()
+        ? null
+        : "a majority of %s; start the nodes that are down (%s), or repair the network between them"
+            .formatted(String.join(", ", new TreeSet<>(voters)), String.join(", ", down));
+  }
+
+  @Override
+  public long incarnation() {
+    return incarnation;
+  }
+}

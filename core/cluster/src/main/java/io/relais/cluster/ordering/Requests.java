@@ -1,0 +1,544 @@
+package io.relais.cluster.ordering;
+
+import io.relais.cluster.Lane;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.storage.Command;
+import io.relais.storage.KeptState;
+import io.relais.storage.Message;
+import io.relais.storage.Outcome;
+import io.relais.storage.QueueEntry;
+import io.relais.storage.RetainedQuery;
+import io.relais.storage.State;
+import io.relais.storage.State.RetainedPage;
+import io.relais.storage.StreamBlock;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings commands and questions from the loops to the applier, and the answers back.
+///
+/// Owner: each lane belongs to its loop, the rest to the applier. Limits: if more than
+/// [#CONGESTED_AT] requests or [#CONGESTED_BYTES] are waiting, loops stop reading from publishers.
+/// Offered messages have their own limit, [#OFFERED_BYTES_MAX], and so have [PageReads].
+public final class Requests {
+  private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
+  private static final int CONGESTED_AT = 50_000;
+  private static final long CONGESTED_BYTES = 16 << 20;
+  private static final long OFFERED_BYTES_MAX = 32 << 20;
+
+  private final ConcurrentLinkedQueue<List<Request>> arrived = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicLong waitingBytes = new AtomicLong();
+  private final AtomicLong offeredBytes = new AtomicLong();
+  private final List<LoopLane> answered = new ArrayList<>(); // the applier's
+  private final PageReads pages = new PageReads(this::wake);
+  private volatile @Nullable Thread applier;
+  private volatile boolean isWoken; // waiting for a lock can consume the permit of `unpark`
+  private volatile boolean isPolling;
+
+  /// Sets the thread to wake when requests arrive.
+  public void arriveAt(Thread thread) {
+    applier = thread;
+  }
+
+  /// Wakes the applier. Any thread.
+  public void wake() {
+    isWoken = true;
+    LockSupport.unpark(applier);
+  }
+
+  /// Whether [#await] would return at once.
+  boolean isWoken() {
+    return isWoken;
+  }
+
+  /// Waits for requests, but not longer than this. Called by the applier.
+  void await(long nanos) {
+    if (!isWoken()) {
+      LockSupport.parkNanos(this, nanos);
+    }
+    isWoken = false;
+  }
+
+  /// While the applier polls, [acknowledgements][Request#isAcknowledgement] do not wake it. It must
+  /// call [#gather] after it has stopped polling.
+  void setPolling(boolean polls) {
+    isPolling = polls;
+  }
+
+  static boolean areOnlyAcknowledgements(Collection<Request> requests) {
+    for (Request request : requests) {
+      if (!request.isAcknowledgement()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Whether a message was submitted and is not applied yet. Any thread.
+  public boolean hasWaitingMessages() {
+    return waitingBytes.get() > 0 || offeredBytes.get() > 0;
+  }
+
+  public Lane lane(Executor loop) {
+    return new LoopLane(loop);
+  }
+
+  /// Takes requests in the order in which they arrived, until their messages have this size.
+  public void gather(Collection<Request> into, long bytesMax) {
+    long bytes = 0;
+    while (bytes < bytesMax) {
+      List<Request> some = arrived.poll();
+      if (some == null) {
+        return;
+      }
+      into.addAll(some);
+      for (Request request : some) {
+        bytes += request.bytes();
+      }
+    }
+  }
+
+  /// Runs the reads among the requests, unless they must wait for [#answerDeferred].
+  void ask(Iterable<Request> some, State state) {
+    for (Request request : some) {
+      if (request instanceof Read<?> read) {
+        request.isDeferred = read.size != null && pages.defers(read);
+        if (!request.isDeferred) {
+          read.ask(state);
+        }
+      }
+    }
+  }
+
+  /// Called between batches, when all earlier effects and answers have left.
+  ///
+  /// @return whether there was a read that could continue
+  boolean answerDeferred(State state) {
+    List<Request> done = pages.readDeferred(state);
+    if (done.isEmpty()) {
+      return false;
+    }
+    done.forEach(request -> request.isDeferred = false);
+    answer(done);
+    return true;
+  }
+
+  /// Removes requests from the number of waiting ones.
+  void onApplied(Collection<Request> applied) {
+    count(applied, -1);
+  }
+
+  private void count(Collection<Request> requests, int sign) {
+    int count = 0;
+    long bytes = 0;
+    long offered = 0;
+    for (Request request : requests) {
+      if (request instanceof Submission one && one.command instanceof Command.RecordMessage) {
+        offered += request.bytes();
+      } else {
+        count++;
+        bytes += request.bytes();
+      }
+    }
+    waiting.addAndGet(sign * count);
+    waitingBytes.addAndGet(sign * bytes);
+    offeredBytes.addAndGet(sign * offered);
+  }
+
+  /// Returns requests with their answers, with one task for each loop. Clears the list.
+  void answer(List<Request> all) {
+    for (Request request : all) {
+      if (request.isDeferred) {
+        continue;
+      }
+      if (request.lane.answers == null) {
+        request.lane.answers = new ArrayList<>();
+        answered.add(request.lane);
+      }
+      request.lane.answers.add(request);
+    }
+    all.clear();
+    for (LoopLane lane : answered) {
+      List<Request> ofLane = lane.answers == null ? List.of() : lane.answers;
+      lane.answers = null;
+      try {
+        lane.loop.execute(() -> answerEach(ofLane));
+      } catch (RejectedExecutionException e) {
+        LOG.debug("An event loop stopped before {} responses reached it", ofLane.size());
+      }
+    }
+    answered.clear();
+  }
+
+  private void answerEach(List<Request> requests) {
+    for (Request request : requests) {
+      try {
+        request.answer();
+      } catch (RuntimeException e) { // must not hold up the answers behind it
+        LOG.error("A response from the store was lost because of an internal error", e);
+      } finally {
+        if (request.pageBytes > 0) {
+          pages.release(request.pageBytes);
+        }
+      }
+    }
+  }
+
+  /// A command or a question, with its answer.
+  public abstract static sealed class Request {
+    private final LoopLane lane;
+    private boolean isDeferred;
+    private long pageBytes;
+
+    Request(LoopLane lane) {
+      this.lane = lane;
+    }
+
+    final PageReads pages() {
+      return lane.pages();
+    }
+
+    /// Counts the messages in its answer until the loop has handled them.
+    final void chargePage(long bytes) {
+      pageBytes = bytes;
+      pages().charge(bytes);
+    }
+
+    /// Whether a client waits until this is on disk.
+    abstract boolean isAwaited();
+
+    /// Whether it only removes messages that subscribers have finished, so that nobody notices a
+    /// delay of a few milliseconds.
+    boolean isAcknowledgement() {
+      return false;
+    }
+
+    /// Runs on the loop.
+    abstract void answer();
+
+    /// The approximate size of its message in memory.
+    int bytes() {
+      return 0;
+    }
+  }
+
+  public static final class Submission extends Request {
+    public final Command command;
+    private final Consumer<Outcome> listener;
+    private final boolean awaited;
+
+    public Lane.@Nullable Series series;
+
+    /// Runs on the applier's thread.
+    Consumer<Outcome> applied = unused -> {};
+
+    /// Set by the applier.
+    Outcome outcome = Outcome.DONE;
+
+    /// In a cluster: whether it was refused before it was sent.
+    boolean refused;
+
+    private Submission(
+        LoopLane lane, Command command, Consumer<Outcome> listener, boolean awaited) {
+      super(lane);
+      this.command = command;
+      this.listener = listener;
+      this.awaited = awaited;
+    }
+
+    /// Called by the applier when it has applied the command.
+    void onApplied(Outcome result) {
+      outcome = result;
+      // A command cannot wait for its turn as a read does.
+      if (result instanceof Outcome.RetainedQueued queued && !queued.direct().isEmpty()) {
+        if (pages().hasRoom()) {
+          chargePage(bytesOf(queued.direct()));
+        } else {
+          outcome = queued.withoutDirect();
+        }
+      }
+      applied.accept(outcome);
+    }
+
+    @Override
+    boolean isAwaited() {
+      return awaited;
+    }
+
+    @Override
+    boolean isAcknowledgement() {
+      return !awaited
+          && (command instanceof Command.Acknowledge || command instanceof Command.RemoveShared);
+    }
+
+    @Override
+    void answer() {
+      listener.accept(outcome);
+    }
+
+    @Override
+    public int bytes() {
+      return switch (command) {
+        case Command.Append append -> append.message().bytes();
+        case Command.RecordMessage recorded -> recorded.message().bytes();
+        case Command.AdvanceReplay replay ->
+            replay.messages().stream().mapToInt(one -> one.message().bytes()).sum();
+        case Command.Republish made -> made.messages().stream().mapToInt(Message::bytes).sum();
+        case Command.AddToStream added -> added.message().bytes();
+        case Command.QueueFor one -> one.message().bytes();
+        case Command.KeepBirth birth -> birth.certificate().bytes() + birth.metrics().length();
+        case Command.Delay delay -> delay.message().bytes();
+        case Command.Claim claim -> claim.will() == null ? 0 : claim.will().message().bytes();
+        default -> 0;
+      };
+    }
+  }
+
+  /// A question about the state. It is answered after the commands of its batch, so it sees
+  /// everything that was submitted before. In a cluster, an immediate question does not wait for
+  /// these commands.
+  static final class Read<T> extends Request {
+    private final Function<? super State, T> question;
+    private final Consumer<T> listener;
+    final boolean isImmediate;
+    private boolean needsSync;
+    private @Nullable ToLongFunction<T> size; // of a page; null: it never waits for its turn
+    private @Nullable T found;
+
+    private Read(
+        LoopLane lane,
+        boolean isImmediate,
+        Function<? super State, T> question,
+        Consumer<T> listener) {
+      super(lane);
+      this.isImmediate = isImmediate;
+      this.question = question;
+      this.listener = listener;
+    }
+
+    /// Runs on the applier's thread.
+    void ask(State state) {
+      T answer = question.apply(state);
+      found = answer;
+      if (size != null) {
+        chargePage(size.applyAsLong(answer));
+      }
+    }
+
+    @Override
+    boolean isAwaited() {
+      return needsSync;
+    }
+
+    @Override
+    void answer() {
+      listener.accept(found);
+    }
+  }
+
+  private static long bytesOf(List<Message> messages) {
+    long bytes = 0;
+    for (Message message : messages) {
+      bytes += message.bytes();
+    }
+    return bytes;
+  }
+
+  private static long bytesOfEntries(List<QueueEntry> entries) {
+    long bytes = 0;
+    for (QueueEntry entry : entries) {
+      bytes += entry.bytes();
+    }
+    return bytes;
+  }
+
+  final class LoopLane implements Lane {
+    private final Executor loop;
+    private List<Request> gathered = new ArrayList<>(); // in this turn; the loop's
+    private long offeredInTurn; // bytes; the loop's
+    private long submittedInTurn; // bytes; the loop's
+    private @Nullable List<Request> answers; // of this batch; the applier's
+
+    LoopLane(Executor loop) {
+      this.loop = loop;
+    }
+
+    private PageReads pages() {
+      return pages;
+    }
+
+    @Override
+    public void submit(Command command, Consumer<Outcome> outcome) {
+      add(new Submission(this, command, outcome, true));
+    }
+
+    @Override
+    public void submit(
+        Command command,
+        @Nullable Series series,
+        Consumer<Outcome> applied,
+        Consumer<Outcome> outcome) {
+      var submission = new Submission(this, command, outcome, true);
+      submission.series = series;
+      submission.applied = applied;
+      add(submission);
+    }
+
+    private void add(Submission submission) {
+      gathered.add(submission);
+      submittedInTurn += submission.bytes();
+    }
+
+    @Override
+    public void submitLater(Command command, Consumer<Outcome> outcome) {
+      gathered.add(new Submission(this, command, outcome, false));
+    }
+
+    @Override
+    public boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome) {
+      if (offeredBytes.get() + offeredInTurn > OFFERED_BYTES_MAX) {
+        return false;
+      }
+      offeredInTurn += command.message().bytes();
+      submitLater(command, outcome);
+      return true;
+    }
+
+    @Override
+    public void readStream(
+        long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+      var read = new Read<>(this, true, state -> state.readStream(stream, from, bytesMax), page);
+      read.needsSync = true;
+      gathered.add(read);
+    }
+
+    @Override
+    public void readStreamInTurn(
+        long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+      var read = new Read<>(this, true, state -> state.readStream(stream, from, bytesMax), page);
+      read.needsSync = true;
+      read.size = blocks -> blocks.stream().mapToLong(block -> block.bytes().length).sum();
+      gathered.add(read);
+    }
+
+    @Override
+    public void readSyncedStream(
+        long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
+      gathered.add(new Read<>(this, true, state -> state.readStream(stream, from, bytesMax), page));
+    }
+
+    @Override
+    public void readQueue(
+        String clientId,
+        long fromSequence,
+        int entriesMax,
+        long bytesMax,
+        Consumer<List<QueueEntry>> page) {
+      readPage(
+          true,
+          state -> state.readQueue(clientId, fromSequence, entriesMax, bytesMax),
+          Requests::bytesOfEntries,
+          page);
+    }
+
+    @Override
+    public void readShared(
+        SubscriptionFilter filter,
+        long fromSequence,
+        int entriesMax,
+        long bytesMax,
+        Consumer<List<QueueEntry>> page) {
+      readPage(
+          false,
+          state -> state.readShared(filter, fromSequence, entriesMax, bytesMax),
+          Requests::bytesOfEntries,
+          page);
+    }
+
+    @Override
+    public void readRetained(
+        String filter, @Nullable String after, int limit, Consumer<RetainedPage> page) {
+      readRetainedPage(
+          state -> state.readRetained(filter, after, limit),
+          found -> bytesOf(found.messages()),
+          page);
+    }
+
+    @Override
+    public void readRetained(
+        List<RetainedQuery> queries, int limit, Consumer<List<RetainedPage>> found) {
+      readRetainedPage(
+          state -> state.readRetained(queries, limit),
+          all -> all.stream().mapToLong(page -> bytesOf(page.messages())).sum(),
+          found);
+    }
+
+    /// Waits for the commands in flight, so that a node that is behind returns no old values.
+    private <T> void readRetainedPage(
+        Function<State, T> question, ToLongFunction<T> size, Consumer<T> answer) {
+      readPage(false, question, size, answer);
+    }
+
+    private <T> void readPage(
+        boolean isImmediate,
+        Function<State, T> question,
+        ToLongFunction<T> size,
+        Consumer<T> answer) {
+      var read = new Read<>(this, isImmediate, question, answer);
+      read.size = size;
+      gathered.add(read);
+    }
+
+    @Override
+    public void catchUp() {
+      var read = new Read<>(this, false, unused -> true, unused -> {});
+      read.needsSync = true;
+      gathered.add(read);
+    }
+
+    @Override
+    public <T> void look(Function<KeptState, T> question, Consumer<T> answer) {
+      gathered.add(new Read<>(this, false, question, answer));
+    }
+
+    @Override
+    public <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer) {
+      gathered.add(new Read<>(this, true, question, answer));
+    }
+
+    @Override
+    public void flush() {
+      if (gathered.isEmpty()) {
+        return;
+      }
+      List<Request> batch = gathered;
+      gathered = new ArrayList<>();
+      count(batch, 1);
+      offeredInTurn = 0;
+      submittedInTurn = 0;
+      boolean canWait = areOnlyAcknowledgements(batch);
+      arrived.add(batch);
+      if (!canWait || !isPolling) { // read after the add, so that a last poll finds the batch
+        wake();
+      }
+    }
+
+    @Override
+    public boolean isCongested() {
+      return waiting.get() > CONGESTED_AT || waitingBytes.get() + submittedInTurn > CONGESTED_BYTES;
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.relais.cluster.startup;
+
+import io.relais.cluster.peer.Milestone;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.PrivateFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Two small files that a node can do without: the beginnings of the terms among its `Milestones`,
+/// and the last known IP addresses of the members. A file that cannot be read or written is
+/// therefore only logged.
+///
+/// Owner: any thread, but one at a time for each file.
+public final class ClusterHints {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterHints.class);
+
+  private interface Parser<T> {
+    T parse(String[] words) throws IOException;
+  }
+
+  private final Path terms;
+  private final Path addresses;
+
+  public ClusterHints(Path data) {
+    terms = data.resolve(NodeFiles.LOG_FOLDER).resolve("terms"); // they end with the log
+    addresses = data.resolve(DataDirectory.ADDRESSES);
+  }
+
+  public List<Milestone> readTerms() {
+    return read(
+        terms,
+        3,
+        words ->
+            new Milestone(
+                Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2])));
+  }
+
+  public void writeTerms(List<Milestone> starts) {
+    write(
+        terms,
+        starts.stream()
+            .map(start -> start.term() + " " + start.index() + " " + start.logTimeMillis()));
+  }
+
+  public Map<String, InetAddress> readAddresses() {
+    Map<String, InetAddress> known = new TreeMap<>();
+    read(addresses, 2, words -> Map.entry(words[0], InetAddress.getByName(words[1])))
+        .forEach(host -> known.put(host.getKey(), host.getValue()));
+    return known;
+  }
+
+  public void writeAddresses(Map<String, InetAddress> known) {
+    write(
+        addresses,
+        known.entrySet().stream()
+            .map(host -> host.getKey() + " " + host.getValue().getHostAddress()));
+  }
+
+  private static <T> List<T> read(Path file, int wordsPerLine, Parser<T> parser) {
+    if (!Files.exists(file)) {
+      return List.of();
+    }
+    try {
+      List<String> lines = Files.readAllLines(file);
+      if (lines.isEmpty() || !lines.getFirst().equals(checksum(lines.subList(1, lines.size())))) {
+        throw new IOException("its checksum is wrong");
+      }
+      List<T> parsed = new ArrayList<>();
+      for (String line : lines.subList(1, lines.size())) {
+        parsed.add(parser.parse(line.split(" ", wordsPerLine)));
+      }
+      return parsed;
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn("The file {} is ignored: {}", file, e.getMessage());
+      return List.of();
+    }
+  }
+
+  private static void write(Path file, Stream<String> content) {
+    List<String> lines = new ArrayList<>(content.toList());
+    lines.addFirst(checksum(lines));
+    try {
+      PrivateFiles.write(file, String.join("\n", lines) + "\n");
+    } catch (IOException e) {
+      LOG.warn("The file {} cannot be written: {}", file, e.toString());
+    }
+  }
+
+  static String checksum(List<String> lines) {
+    var checksum = new CRC32C();
+    checksum.update(String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
+    return Long.toHexString(checksum.getValue());
+  }
+}

@@ -1,0 +1,282 @@
+package io.relais.cluster.startup;
+
+import io.relais.cluster.checkpoint.Checkpoints;
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.membership.Membership;
+import io.relais.cluster.membership.Membership.Phase;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.startup.Verdict.Kind;
+import io.relais.cluster.state.AppliedMark;
+import io.relais.cluster.state.LogEntry;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.State;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// Inspects a data directory before the node opens its log, and returns one [Verdict]. The verdict
+/// is not stored, so a node starts normally if its files come back. The inspection removes only
+/// what a crash has left incomplete. It does not check an external log, see [ExternalStart].
+///
+/// It reads the table files completely only after a read error or before a rebuild, because the
+/// time to start must not depend on the size of the store. The `Scrubber` reads them later.
+///
+/// Owner: the thread that starts the node.
+public final class DataInspection {
+  private static final long CACHE_BYTES = 1 << 20;
+
+  private static final String CHECK_DISK = "; check the disk and the permissions";
+  private static final String JOIN_AGAIN =
+      "If the other nodes are healthy, list them in cluster.members and move the data directory away, and this node will copy their data";
+
+  private interface Check {
+    void run() throws IOException;
+  }
+
+  private final Path data;
+  private final TableEngine engine;
+  private @Nullable Membership membership;
+  private @Nullable Position tablesEnd; // null: the node must resume from its checkpoint
+  private long tablesTimeMillis;
+  private long checkpointTimeMillis;
+  private long lastEntry = -1;
+  private Kind kind = Kind.INTACT;
+  private String reason = "";
+  private boolean isReadError;
+
+  private DataInspection(Path data, TableEngine engine) {
+    this.data = data.toAbsolutePath().normalize();
+    this.engine = engine;
+  }
+
+  /// For a node that is configured as a member of a cluster.
+  ///
+  /// @param hasExternalLog as configured. Its server refuses a second cluster in the same log
+  public static Verdict inspect(Path data, Engines engines, boolean hasExternalLog) {
+    var inspection = new DataInspection(data, engines.tables());
+    inspection.inspectIdentity();
+    Membership own = inspection.membership;
+    if (own == null && inspection.kind == Kind.INTACT && !hasExternalLog) {
+      inspection.passes(Kind.UNUSABLE, inspection::checkNoCheckpointOfMember);
+    } else if (own != null
+        && own.phase() != Phase.JOINING) { // a joining node does not use its files
+      inspection.passes(Kind.UNUSABLE, () -> inspection.inspectMember(own, engines));
+    }
+    return inspection.verdict();
+  }
+
+  /// For a node that is configured to run alone. It does not inspect the files of a member.
+  public static Verdict inspectSingle(Path data, TableEngine engine) {
+    var inspection = new DataInspection(data, engine);
+    inspection.inspectIdentity();
+    return inspection.verdict();
+  }
+
+  private Verdict verdict() {
+    var found = new Verdict(kind, membership, lastEntry, reason, isReadError);
+    if (found.needsCopy() && membership != null && !membership.hasOtherCopies()) {
+      String advice =
+          isReadError
+              ? CHECK_DISK
+              : ". No other node has a copy. Run `relais cluster recover %s`, which says what it could keep, or restore a backup"
+                  .formatted(data);
+      return new Verdict(Kind.UNUSABLE, membership, lastEntry, reason + advice, isReadError);
+    }
+    return found;
+  }
+
+  /// @param otherwise the verdict if the check fails. Later checks have the graver verdicts
+  private boolean passes(Kind otherwise, Check check) {
+    try {
+      check.run();
+      return true;
+    } catch (StoreFailure e) {
+      onFailure(otherwise, String.valueOf(e.getMessage()), e.isReadError() || !e.isDamage());
+    } catch (LogFailure e) {
+      onFailure(otherwise, String.valueOf(e.getMessage()), false);
+    } catch (IOException | UncheckedIOException e) {
+      onFailure(otherwise, "A file in %s cannot be read: %s".formatted(data, e), true);
+    }
+    return false;
+  }
+
+  private void onFailure(Kind verdict, String message, boolean mayBeTemporary) {
+    if (verdict != Kind.INTACT) {
+      kind = verdict;
+      reason = reason.isEmpty() ? message : reason + ". " + message;
+      isReadError |= mayBeTemporary;
+    }
+  }
+
+  // ---- whose data it is
+
+  private void inspectIdentity() {
+    if (!passes(Kind.UNUSABLE, this::readMembership)) {
+      reason += isReadError ? CHECK_DISK : ". " + JOIN_AGAIN;
+    } else if (membership == null && !passes(Kind.UNUSABLE, this::checkSingleNode)) {
+      reason =
+          isReadError
+              ? reason + CHECK_DISK
+              : "The store is damaged: %s; see 'relais store check', or restore a backup. To start without data, move %s away"
+                  .formatted(reason, data);
+    }
+  }
+
+  private void readMembership() throws IOException {
+    membership = new MembershipFiles(data).read();
+    Path log = data.resolve(NodeFiles.LOG_FOLDER);
+    if (membership != null) {
+      // Operators can delete this folder to create a new cluster after an external log was lost.
+      if (!membership.logType().equals(Presence.OWN_LOG)
+          && membership.phase() == Phase.MEMBER
+          && Files.notExists(log)
+          && engine.hasTables(tables())) {
+        membership = null;
+      }
+      return;
+    }
+    if (!engine.hasTables(tables())) { // version 1.2 moves its only membership away for a repair
+      Membership former = new MembershipFiles(data.resolve(DataDirectory.BEFORE_REPAIR)).read();
+      membership = former == null ? null : former.in(Phase.JOINING);
+    }
+    if (membership == null && AppliedMark.isIn(log)) {
+      throw StoreFailure.damage("The file " + log.resolve("cluster") + " is missing", null);
+    }
+  }
+
+  /// A member of version 1.2 loses its only membership with its log. The interrupted creation of a
+  /// cluster leaves a checkpoint too, but with the index 0.
+  private void checkNoCheckpointOfMember() throws IOException {
+    Path folder = data.resolve(NodeFiles.CHECKPOINTS);
+    if (new Checkpoints(folder, engine).newest().index() > 0) {
+      throw StoreFailure.damage(
+          "This node has checkpoints of a cluster, but has lost its log. %s. To create a new cluster from this node's data instead, delete %s"
+              .formatted(JOIN_AGAIN, folder),
+          null);
+    }
+  }
+
+  private Path tables() {
+    return data.resolve(NodeFiles.TABLES);
+  }
+
+  private void checkSingleNode() throws IOException {
+    if (DataDirectory.wasUsed(data)) {
+      checkTableFiles();
+    }
+  }
+
+  private void checkTableFiles() throws IOException {
+    List<TableEngine.Damage> damages = engine.checkAndCutLog(tables());
+    if (!damages.isEmpty()) {
+      throw StoreFailure.damage(damages.getFirst().toString(), null);
+    }
+    engine.checkFiles(tables());
+  }
+
+  // ---- a member
+
+  private void inspectMember(Membership own, Engines engines) throws IOException {
+    var files = new NodeFiles(data, engines);
+    boolean hasLog = own.logType().equals(Presence.OWN_LOG);
+    Consensus.StoredLog log = engines.consensus().stored(files.logFolder, own.cluster());
+    AppliedMark.Left applied = AppliedMark.read(files.logFolder);
+    lastEntry = Math.max(applied.last().entry().index(), files.checkpoints.newest().index());
+    if (own.phase() == Phase.DIFFERING) {
+      onFailure(Kind.WITNESS, "An earlier run has found that the data is damaged or wrong", false);
+    } else {
+      if (hasLog) {
+        // Without the mark, a crash may have interrupted the replacement of the tables.
+        Kind otherwise = applied.equals(AppliedMark.Left.NOTHING) ? Kind.INTACT : Kind.REBUILD;
+        passes(otherwise, () -> checkTables(files, applied));
+      }
+      if (tablesEnd == null) {
+        passes(Kind.WITNESS, () -> checkCheckpoint(files, log));
+      }
+    }
+    if (hasLog) {
+      passes(Kind.DAMAGED_LOG, () -> checkLog(log, files.checkpoints, own.phase()));
+    }
+  }
+
+  private void checkTables(NodeFiles files, AppliedMark.Left applied) throws IOException {
+    checkTableFiles();
+    try (Tables tables = engine.openToRead(tables(), CACHE_BYTES)) {
+      if (files.needsVerification()) {
+        tables.verify();
+      }
+      tablesTimeMillis = State.logTimeIn(tables);
+      tablesEnd = files.endOf(tables, applied);
+    }
+  }
+
+  private void checkCheckpoint(NodeFiles files, Consensus.StoredLog log) throws IOException {
+    Path checkpoint = files.checkpoints.newestFolder();
+    if (checkpoint == null) {
+      return; // the log must then begin with its first entry
+    }
+    engine.checkCheckpoint(checkpoint);
+    try (Tables tables = engine.openToRead(checkpoint, CACHE_BYTES)) {
+      if (files.needsVerification() || kind == Kind.REBUILD) { // it shares files with the tables
+        tables.verify();
+      }
+      checkpointTimeMillis = State.logTimeIn(tables);
+    }
+    long index = files.checkpoints.newest().index();
+    if (!files.checkpoints.isNewestDownloaded()
+        && checkpointTimeMillis < newestTime(log, index - 1, index)) {
+      throw StoreFailure.damage(
+          "The checkpoint " + checkpoint + " has older data than its name says", null);
+    }
+  }
+
+  private void checkLog(Consensus.StoredLog log, Checkpoints checkpoints, Phase phase)
+      throws IOException {
+    boolean hasJoined = phase == Phase.MEMBER || phase == Phase.DIFFERING;
+    if (checkpoints.isNewestDownloaded()) {
+      log.check(null, hasJoined);
+      return;
+    }
+    long checkpoint = checkpoints.newest().index();
+    long resumesAfter = tablesEnd == null ? checkpoint : tablesEnd.index();
+    lastEntry = Math.max(lastEntry, log.committed());
+    // A node has applied an entry of its own when it joined.
+    long applied = hasJoined ? Math.max(lastEntry, 1) : lastEntry;
+    log.check(new Consensus.Expected(checkpoint, resumesAfter, applied), hasJoined);
+    if (tablesEnd == null && isOlderThanTables(log, checkpoint)) {
+      throw new LogFailure("The cluster log of this node is older than its tables", null, true);
+    }
+  }
+
+  /// An older copy of the whole log folder agrees with its own marks. But the tables have got their
+  /// time from an entry, which was synced before they were written.
+  private boolean isOlderThanTables(Consensus.StoredLog log, long checkpoint) throws IOException {
+    if (tablesTimeMillis <= checkpointTimeMillis) {
+      return false;
+    }
+    long logTimeMillis = newestTime(log, checkpoint, Long.MAX_VALUE);
+    if (kind == Kind.WITNESS) { // the checkpoint is damaged, so only its entry can tell its time
+      logTimeMillis = Math.max(logTimeMillis, newestTime(log, checkpoint - 1, checkpoint));
+      return logTimeMillis > 0 && tablesTimeMillis > logTimeMillis;
+    }
+    return tablesTimeMillis > logTimeMillis;
+  }
+
+  /// The latest log time of some entries; 0 if the log has none of them.
+  private static long newestTime(Consensus.StoredLog log, long after, long last)
+      throws IOException {
+    var newest = new AtomicLong();
+    log.read(
+        after, last, (at, entry) -> newest.accumulateAndGet(LogEntry.logTimeOf(entry), Math::max));
+    return newest.get();
+  }
+}

@@ -1,0 +1,20 @@
+package io.relais.cluster.startup;
+
+import io.relais.cluster.log.Consensus;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// What a member needs from plugins.
+///
+/// @param cacheBytes for the tables
+public record Engines(TableEngine tables, long cacheBytes, Consensus consensus) {
+  /// First removes what a power cut has left at the end of the write-ahead log.
+  ///
+  /// @throws StoreFailure if the tables are damaged
+  Tables openTables(Path folder) throws IOException {
+    TableEngine.requireNone(tables.checkAndCutLog(folder));
+    return tables.open(folder, cacheBytes);
+  }
+}

@@ -1,0 +1,209 @@
+package io.relais.cluster.startup;
+
+import io.relais.cluster.checkpoint.Checkpoints;
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.membership.Membership;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.state.AppliedMark;
+import io.relais.cluster.state.EntryApplier;
+import io.relais.cluster.state.NodeState;
+import io.relais.runtime.Clock;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.PrivateFiles;
+import io.relais.storage.State;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The tables, the checkpoints and the log in the data directory of a member. It brings the tables
+/// as far as this node can know without the others.
+///
+/// Owner: the thread that starts the node.
+public final class NodeFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeFiles.class);
+  static final String TABLES = "state";
+  static final String LOG_FOLDER = "log";
+  static final String CHECKPOINTS = "checkpoints";
+
+  /// A file in the folder of the log, which a node creates when it exits after a read error.
+  static final String VERIFY = "verify";
+
+  /// Open tables, and the last entry in them.
+  record Opened(Tables tables, Position at) {}
+
+  final Path tables;
+  public final Path logFolder;
+  public final Checkpoints checkpoints;
+  private final Path beforeRepair;
+  private final Engines engines;
+
+  public NodeFiles(Path data, Engines engines) throws IOException {
+    this.tables = data.resolve(TABLES);
+    this.logFolder = data.resolve(LOG_FOLDER);
+    this.checkpoints = new Checkpoints(data.resolve(CHECKPOINTS), engines.tables());
+    this.beforeRepair = data.resolve(DataDirectory.BEFORE_REPAIR);
+    this.engines = engines;
+  }
+
+  public boolean hasTables() {
+    return engines.tables().hasTables(tables);
+  }
+
+  boolean needsVerification() {
+    return Files.exists(logFolder.resolve(VERIFY));
+  }
+
+  /// Prepares the files for the start that a verdict allows.
+  public void follow(Verdict verdict) throws IOException {
+    if (verdict.kind() == Verdict.Kind.REBUILD) {
+      LOG.warn("This node continues from its last checkpoint: {}", verdict.reason());
+      AppliedMark.delete(logFolder);
+    }
+    if (!verdict.needsCopy()) {
+      Files.deleteIfExists(logFolder.resolve(VERIFY));
+    }
+  }
+
+  /// Empties the log if a checkpoint of another node replaces its entries.
+  public void useDownloaded() throws IOException {
+    if (checkpoints.isNewestDownloaded()) {
+      engines.consensus().empty(logFolder);
+      checkpoints.useDownloaded();
+    }
+  }
+
+  /// Opens the state. It ends with the newest checkpoint, after which the log continues.
+  public EntryApplier open(Membership own, Clock clock) throws IOException {
+    useDownloaded();
+    // An external log can lose entries, so only a checkpoint that it has confirmed counts.
+    boolean hasLog = own.logType().equals(Presence.OWN_LOG);
+    AppliedMark.Left left = AppliedMark.read(logFolder);
+    Opened opened = hasLog ? openIfCurrent(tables, left) : null;
+    if (opened == null) {
+      // Otherwise, a crash during the replacement would look like damage at the next start.
+      AppliedMark.delete(logFolder);
+      opened = openCheckpoint(tables);
+    }
+    var mark = new AppliedMark(logFolder);
+    try {
+      var applier =
+          new EntryApplier(new NodeState(opened.tables, clock), opened.at, mark, left.unfinished());
+      if (hasLog) {
+        var files = engines.consensus().stored(logFolder, own.cluster());
+        files.read(opened.at.index(), files.committed(), applier::replay);
+      }
+      if (applier.last().index() > checkpoints.newest().index()) {
+        checkpoints.make(opened.tables, applier.last());
+      }
+      return applier;
+    } catch (IOException | RuntimeException e) {
+      mark.close();
+      opened.tables.close();
+      throw e;
+    }
+  }
+
+  /// @param folder has the tables of this node, or a copy of them
+  /// @return null unless it is known where they end, and that is not before the newest checkpoint
+  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left) throws IOException {
+    if (left.equals(AppliedMark.Left.NOTHING)) {
+      return null;
+    }
+    Tables found = engines.openTables(folder);
+    Position at = null;
+    try {
+      at = endOf(found, left);
+      return at == null ? null : new Opened(found, at);
+    } finally {
+      if (at == null) {
+        found.close();
+      }
+    }
+  }
+
+  /// The last entry in these tables. Null if it is unknown, or before the newest checkpoint.
+  @Nullable Position endOf(Tables found, AppliedMark.Left left) {
+    Position at = left.entryAt(State.positionIn(found));
+    return at != null && at.index() >= checkpoints.newest().index() ? at : null;
+  }
+
+  /// Replaces a folder by the newest checkpoint. The log has what came after that.
+  Opened openCheckpoint(Path folder) throws IOException {
+    DataDirectory.delete(folder);
+    PrivateFiles.createFolder(folder);
+    checkpoints.copyNewest(folder);
+    return new Opened(engines.openTables(folder), checkpoints.newest());
+  }
+
+  /// Turns the tables of a single node, or empty ones, into the first checkpoint of a cluster.
+  public void makeFirstCheckpoint(Position at) throws IOException {
+    PrivateFiles.createFolder(tables);
+    try (Tables single = engines.openTables(tables)) {
+      checkpoints.make(single, at);
+    }
+  }
+
+  public boolean hasDataSetAside() {
+    return Files.exists(beforeRepair);
+  }
+
+  /// Empties the node for a repair, but keeps its files. If an unfinished repair has already set
+  /// files aside, those are kept instead. After a crash, another call finishes the work.
+  public void setDataAside() throws IOException {
+    boolean hasData =
+        hasTables() || !checkpoints.newest().equals(Position.NONE) || AppliedMark.isIn(logFolder);
+    if (!hasData && !hasDataSetAside()) {
+      return;
+    }
+    LOG.info("The previous data stays in {} until this node has a verified copy", beforeRepair);
+    PrivateFiles.createFolder(beforeRepair);
+    moveAside(tables);
+    if (!Files.exists(beforeRepair.resolve(CHECKPOINTS))) {
+      checkpoints.moveTo(beforeRepair.resolve(CHECKPOINTS));
+    }
+    checkpoints.clear();
+    syncMoves();
+    moveAside(logFolder); // last, because it has the membership, which says that this must be done
+    syncMoves();
+  }
+
+  private void moveAside(Path folder) throws IOException {
+    Path target = beforeRepair.resolve(folder.getFileName());
+    if (Files.exists(folder) && !Files.exists(target)) {
+      Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+    DataDirectory.delete(folder);
+  }
+
+  private void syncMoves() throws IOException {
+    PrivateFiles.sync(beforeRepair);
+    PrivateFiles.sync(beforeRepair.resolveSibling("."));
+  }
+
+  /// The node has a copy of this cluster's data. Files from another cluster are kept.
+  public void deleteDataSetAside(UUID cluster) throws IOException {
+    Membership former = new MembershipFiles(beforeRepair).read();
+    if (former == null || former.cluster().equals(cluster)) {
+      DataDirectory.delete(beforeRepair);
+    } else {
+      // Under another name, so that this node does not count as damaged at each start.
+      Path kept = beforeRepair.resolveSibling("cluster-" + former.cluster());
+      Files.move(beforeRepair, kept, StandardCopyOption.ATOMIC_MOVE);
+      LOG.warn(
+          "{} contains this node's data from an earlier cluster. Delete it when you no longer need it",
+          kept);
+    }
+  }
+
+  /// Deletes what an earlier cluster left, but not the tables.
+  public void clear() throws IOException {
+    checkpoints.clear();
+    DataDirectory.delete(logFolder);
+  }
+}

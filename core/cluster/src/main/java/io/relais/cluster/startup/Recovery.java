@@ -1,0 +1,295 @@
+package io.relais.cluster.startup;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.cluster.membership.Membership;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
+import io.relais.cluster.state.AppliedMark;
+import io.relais.cluster.state.EntryApplier;
+import io.relais.cluster.state.LogEntry;
+import io.relais.cluster.state.NodeState;
+import io.relais.runtime.Clock;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.PrivateFiles;
+import io.relais.storage.State;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the data of one stopped member the beginning of a new cluster, or of a single node. It
+/// applies all entries that the node has, also those that it does not know to be committed: another
+/// node may have acknowledged them.
+///
+/// It works on a copy, and keeps what was there. If it is interrupted, the directory is as before,
+/// or the next start finishes it.
+///
+/// Owner: the caller, who holds the data directory.
+public final class Recovery {
+  private static final String UNFINISHED = "recovery.new";
+  private static final String FINISHED = "recovery";
+  private static final String KEPT = "before-recovery";
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /// Who continues with the data.
+  ///
+  /// @param members null: a single node
+  public record Target(String node, @Nullable Roster members) {}
+
+  /// @param entries how many it has applied
+  /// @param lastEntry the index of the last one that the data contains; -1: unknown
+  /// @param notes what was left out
+  /// @param kept the folder with the files from before
+  public record Result(
+      Target target, long entries, long lastEntry, List<String> notes, Path kept) {}
+
+  private final Clock clock;
+  private final Path data;
+  private final Path work;
+  private final Membership own;
+  private final NodeFiles old;
+  private final Engines engines;
+  private final Set<Long> toSkip;
+  private final List<String> notes = new ArrayList<>();
+  private long entries;
+
+  private Recovery(Path data, Membership own, Set<Long> skipped, Engines engines, Clock clock)
+      throws IOException {
+    this.clock = clock;
+    this.data = data;
+    this.work = data.resolve(UNFINISHED);
+    this.own = own;
+    this.old = new NodeFiles(data, engines);
+    this.engines = engines;
+    this.toSkip = new TreeSet<>(skipped);
+  }
+
+  /// @param target null: the same node with the same members
+  /// @param skipped the indexes of entries to leave out
+  /// @throws IOException with the reason. Nothing has changed then
+  public static Result run(Path data, @Nullable Target target, Set<Long> skipped, Engines engines)
+      throws IOException {
+    finish(data);
+    Membership own = new MembershipFiles(data).read();
+    if (own == null) {
+      throw new IOException(
+          "The data directory %s does not belong to a cluster, so there is nothing to recover. A node can start with it as it is"
+              .formatted(data.toAbsolutePath().normalize()));
+    }
+    var recovery = new Recovery(data, own, skipped, engines, Clock.SYSTEM);
+    try {
+      return recovery.run(target == null ? new Target(own.node(), own.roster()) : target);
+    } catch (StoreFailure e) {
+      throw new IOException(
+          "The data of this node cannot be recovered: %s. Nothing was changed. Try another node, or restore a backup"
+              .formatted(e.getMessage()),
+          e);
+    } finally {
+      DataDirectory.delete(recovery.work);
+    }
+  }
+
+  private Result run(Target target) throws IOException {
+    Path tables = work.resolve(NodeFiles.TABLES);
+    var unused = engines.tables().checkAndCutLog(old.tables); // RocksDB can hang at a torn end
+    long oldCommands = commandsIn(old.tables, true);
+    long lastEntry = replayInto(tables, oldCommands);
+    if (!toSkip.isEmpty()) {
+      throw new IOException(
+          "The log of this node does not have the entries %s, or the node has applied them already. Nothing was changed"
+              .formatted(toSkip));
+    }
+    if (notes.isEmpty() && oldCommands > commandsIn(tables, false)) {
+      copyOldTables(tables); // the log is damaged, or another server has it
+      lastEntry = -1;
+      entries = 0;
+    }
+    if (commandsIn(tables, false) == 0) {
+      throw new IOException(
+          "The node '%s' has no cluster data. Run this on a node that still has its disk"
+              .formatted(own.node()));
+    }
+    if (own.phase() == Membership.Phase.CLONE) {
+      notes.add(
+          "This is a copy of a running member. Create an empty file named '%s' in its data directory, or its bridges, sources and sinks will compete with those of the cluster"
+              .formatted(DataDirectory.ISOLATED));
+    } else if (own.phase() != Membership.Phase.MEMBER && own.phase() != Membership.Phase.CREATING) {
+      notes.add(
+          "This node was not a full member of its cluster, so another node may have more data");
+    }
+    if (target.members != null && !target.node.equals(own.node())) {
+      notes.add(
+          "This data belonged to %s, and now belongs to %s (node.id). If that is a mistake, run this again with the right configuration"
+              .formatted(own.node(), target.node));
+    }
+    if (target.members != null) {
+      noteOmitted(target.members);
+    }
+    var next = new NodeFiles(work, engines);
+    PrivateFiles.createFolder(next.logFolder);
+    Roster members = target.members;
+    // With an external log, the start creates the cluster, because that needs the server.
+    if (members != null && own.logType().equals(Presence.OWN_LOG)) {
+      next.makeFirstCheckpoint(new Position(0, 0));
+      var first = Roster.ofFounders(members.addresses()).seats();
+      var roster = new Roster(0, ClusterFormats.OWN.newest(), first);
+      new MembershipFiles(work)
+          .write(
+              new Membership(
+                  Membership.Phase.CREATING,
+                  UUID.randomUUID(),
+                  target.node,
+                  roster,
+                  Presence.OWN_LOG));
+    }
+    PrivateFiles.syncAll(tables);
+    DataDirectory.raiseFormat(data);
+    Path kept = Files.createTempDirectory(data, KEPT + "-" + TIME.format(clock.instant()) + "-");
+    PrivateFiles.write(work.resolve(KEPT), kept.getFileName().toString());
+    Files.move(work, data.resolve(FINISHED), ATOMIC_MOVE);
+    PrivateFiles.sync(data);
+    finish(data);
+    return new Result(target, entries, lastEntry, List.copyOf(notes), kept);
+  }
+
+  /// The configuration of a cluster's first node often lists only that node.
+  private void noteOmitted(Roster members) {
+    Set<String> omitted = new TreeSet<>(own.roster().names());
+    omitted.removeAll(members.names());
+    omitted.remove(own.node());
+    if (!omitted.isEmpty()) {
+      notes.add(
+          "The configuration does not list %s, so the new cluster has no such member. Stop each omitted node, and move its data directory away. To keep these members, list them in cluster.members, and run this again"
+              .formatted(String.join(" or ", omitted)));
+    }
+  }
+
+  /// @param oldCommands 0 if the node's tables are damaged
+  /// @return the index of the last entry
+  private long replayInto(Path tables, long oldCommands) throws IOException {
+    DataDirectory.delete(work);
+    PrivateFiles.createFolder(work);
+    copyOldTables(tables);
+    AppliedMark.Left applied = AppliedMark.read(old.logFolder);
+    boolean hasTables = oldCommands > 0;
+    NodeFiles.Opened opened = hasTables ? old.openIfCurrent(tables, applied) : null;
+    if (opened == null) {
+      try {
+        opened = verified(old.openCheckpoint(tables));
+      } catch (StoreFailure e) {
+        if (!hasTables || !e.isDamage() || e.isReadError()) {
+          throw e;
+        }
+        notes.add(
+            "The newest entries may be missing, because the checkpoint is damaged: "
+                + e.getMessage());
+        copyOldTables(tables);
+        return -1;
+      }
+    }
+    try (Tables recovered = opened.tables()) {
+      var applier = new EntryApplier(new NodeState(recovered, clock), opened.at(), null, -1);
+      var files = engines.consensus().stored(old.logFolder, own.cluster());
+      long after = opened.at().index();
+      long last =
+          old.checkpoints.isNewestDownloaded() // the log is older
+              ? after
+              : files.read(after, Long.MAX_VALUE, (at, entry) -> apply(at, entry, applier));
+      long stored = Math.max(files.committed(), applied.last().entry().index());
+      if (last < stored
+          && last >= 0
+          && State.positionIn(recovered) >= oldCommands
+          && own.logType().equals(Presence.OWN_LOG)) {
+        notes.add(
+            "The log is damaged after entry %d, but had entries up to %d".formatted(last, stored));
+      } else if (!hasTables && last == after) {
+        notes.add(
+            "The log is empty after the last checkpoint, and the tables are lost, so later changes may be missing");
+      }
+      applier.own.state.commit(applier.own.state.wallMillis());
+      return last;
+    }
+  }
+
+  /// No other node would accept a copy of corrupt tables.
+  private static NodeFiles.Opened verified(NodeFiles.Opened opened) {
+    try {
+      opened.tables().verify();
+      return opened;
+    } catch (StoreFailure e) {
+      opened.tables().close();
+      throw e;
+    }
+  }
+
+  private void apply(Position at, byte[] entry, EntryApplier applier) {
+    LogEntry read = LogEntry.read(entry);
+    boolean isSkipped = toSkip.remove(at.index());
+    if (isSkipped) {
+      notes.add("Skipped " + EntryApplier.name(at, read));
+    } else {
+      entries++;
+    }
+    // Its beginning counts, so that a copy of it later in the log is ignored.
+    var unused =
+        applier.apply(
+            at, isSkipped ? read.withoutCommands() : read, false, (unused2, unused3) -> {});
+  }
+
+  private void copyOldTables(Path into) throws IOException {
+    DataDirectory.delete(into);
+    PrivateFiles.createFolder(into);
+    if (old.hasTables()) {
+      engines.tables().copy(old.tables, into);
+    }
+  }
+
+  /// @param verifies whether to read all files
+  /// @return 0 if there are no tables that can be read
+  private long commandsIn(Path folder, boolean verifies) throws IOException {
+    try (Tables tables = engines.tables().openToRead(folder, 1 << 20)) {
+      engines.tables().checkFiles(folder);
+      if (verifies) {
+        tables.verify();
+      }
+      return State.positionIn(tables);
+    } catch (StoreFailure e) {
+      return 0;
+    }
+  }
+
+  /// Moves the result of a recovery into its place, if there is one.
+  public static void finish(Path data) throws IOException {
+    Path result = data.resolve(FINISHED);
+    if (Files.exists(result.resolve(NodeFiles.LOG_FOLDER))) {
+      new MembershipFiles(data).deleteCopy();
+    }
+    for (String name : List.of(NodeFiles.TABLES, NodeFiles.CHECKPOINTS, NodeFiles.LOG_FOLDER)) {
+      if (Files.exists(result.resolve(name))) {
+        Path kept = data.resolve(Files.readString(result.resolve(KEPT))).resolve(name);
+        if (Files.exists(data.resolve(name)) && !Files.exists(kept)) {
+          Files.move(data.resolve(name), kept, ATOMIC_MOVE);
+          PrivateFiles.sync(kept.resolveSibling("."));
+        }
+        DataDirectory.delete(data.resolve(name)); // a start has created it again, empty
+        Files.move(result.resolve(name), data.resolve(name), ATOMIC_MOVE);
+        PrivateFiles.sync(data);
+      }
+    }
+    DataDirectory.delete(result);
+  }
+}

@@ -1,0 +1,70 @@
+package io.relais.cluster.startup;
+
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.startup.StartDiagnosis.Situation;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.Threads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Watches a node while it starts, because it can wait for other nodes without end. It interrupts a
+/// start that the [StartDiagnosis] has given up.
+///
+/// Owner: its monitor guards it. It has a virtual thread until [#end].
+public final class StartWatch {
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final Duration INTERRUPTS_EACH = Duration.ofSeconds(5); // time to clean up
+
+  private final StartDiagnosis diagnosis;
+  private final Supplier<Situation> now;
+  private final Thread starter = Thread.currentThread();
+  private final Interval interrupts;
+  private boolean ended;
+  private @Nullable IOException refusal;
+
+  /// Watches the current thread.
+  public StartWatch(ClusterSettings settings, Supplier<Situation> now, Clock clock) {
+    this.interrupts = new Interval(clock, INTERRUPTS_EACH);
+    this.diagnosis = new StartDiagnosis(settings, clock);
+    this.now = now;
+    Threads.light()
+        .name("relais-start-watch")
+        .start(
+            () -> {
+              while (poll()) {
+                LockSupport.parkNanos(CHECK_INTERVAL_NANOS);
+              }
+            });
+  }
+
+  /// @return why the start was interrupted, or null
+  public synchronized @Nullable IOException end() {
+    ended = true;
+    return refusal;
+  }
+
+  private synchronized boolean poll() {
+    if (ended) {
+      return false;
+    }
+    if (refusal == null) {
+      refusal = diagnosis.examine(now.get());
+    }
+    if (refusal != null) {
+      interrupt();
+    }
+    return true;
+  }
+
+  /// Repeats it, because a library can swallow an interrupt. RocksDB does while it loads.
+  private void interrupt() {
+    if (interrupts.tryStart()) {
+      starter.interrupt();
+    }
+  }
+}

@@ -1,0 +1,505 @@
+package io.relais.cluster.startup;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.membership.LeaderRequest;
+import io.relais.cluster.membership.Membership;
+import io.relais.cluster.membership.Membership.Phase;
+import io.relais.cluster.peer.AddressClaims;
+import io.relais.cluster.peer.Health;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Peers.Change;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.peer.Roster;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The start of a cluster member, as a state machine. It decides what the node does next, from its
+/// [Membership], from the [Verdict] on its files, from what the other nodes say, and from the time.
+/// It does not sleep, but opening the data and requests to other nodes can block a step.
+///
+/// Only one node creates the cluster. All others join it one by one, like a node that lost its
+/// data: a node with an empty log would vote for any leader, so it must copy the log before it
+/// votes. With an external log, nobody votes.
+///
+/// Owner: the thread that starts the node. Any thread may call [#waitsFor].
+public final class Startup {
+  private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration SEARCH_AGAIN = Duration.ofMillis(200);
+  private static final Duration HAND_OVER_AGAIN = Duration.ofSeconds(1);
+  private static final Duration INSPECT_AGAIN = Duration.ofSeconds(15);
+  private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(10);
+
+  /// The steps, in their usual order.
+  public enum Step {
+    BEGIN,
+    /// The node has no data, and looks for its cluster.
+    SEARCH,
+    /// Waits for a majority that has the same time and accepts the address of this node.
+    AWAIT_PEERS,
+    /// The data is damaged. The node votes and stores entries, but applies none, until the leader
+    /// has taken its vote. The others may need that vote to have a leader at all.
+    WITNESS,
+    /// The node has lost its data, and must give up its vote before it opens its log.
+    RESIGN,
+    OPEN_DATA,
+    /// Waits for a majority that has applied the same log. With another log, this node could win an
+    /// election, and overwrite what the others have acknowledged.
+    COMPARE_LOGS,
+    CATCH_UP,
+    AWAIT_VOTE,
+    /// Waits until a majority of the members votes, so that a new cluster acknowledges nothing that
+    /// only its first node has.
+    AWAIT_VOTERS,
+    /// Ratis becomes a listener only when it opens. Until then, it would close at an election.
+    REOPEN_AS_LISTENER,
+    READY
+  }
+
+  /// The node that starts.
+  public interface Node {
+    Presence presence();
+
+    /// @param former the cluster that this node has belonged to; null: none
+    /// @return null if there is no cluster yet that this node can join or create
+    @Nullable Membership findCluster(@Nullable Membership former)
+        throws IOException, InterruptedException;
+
+    /// @throws IOException if the configured nodes are another cluster
+    void requireNoOtherCluster(Membership own) throws IOException;
+
+    /// Empties the node, but keeps the files until [#onReady].
+    void setDataAside() throws IOException;
+
+    void openData(Membership own) throws IOException, InterruptedException;
+
+    /// Opens the log, to apply its entries to the open data.
+    ReplicatedLog openLog(Membership own);
+
+    /// Opens the log without the data.
+    ReplicatedLog openLogAsWitness(Membership own) throws IOException;
+
+    /// Applies an entry. It may wait a few milliseconds for one.
+    ///
+    /// @return whether the node has caught up
+    boolean catchUp() throws InterruptedException;
+
+    /// Whether a checkpoint of another node has arrived, or the log has closed itself.
+    boolean mustReopen();
+
+    /// Closes the log and the data, as far as they are open.
+    void close();
+
+    CompletableFuture<Boolean> askLeader(Change change);
+
+    void onReady(Membership own) throws IOException;
+  }
+
+  private final ClusterSettings settings;
+  private final KnownMembers members;
+  private final AtomicReference<Verdict> verdict; // other nodes see it in the presence
+  private final PeerView peers;
+  private final Node node;
+  private final boolean hasVotes;
+  private final LeaderRequest resignation;
+  private final LeaderRequest vote;
+  private final Interval handOvers;
+  private final Interval leaderless;
+  private final Interval inspections;
+  private volatile Step step = Step.BEGIN;
+  private @Nullable ReplicatedLog log;
+  private boolean hasReopenedAsListener;
+  private @Nullable Membership former;
+  private boolean isForgotten;
+
+  public Startup(
+      ClusterSettings settings,
+      KnownMembers members,
+      AtomicReference<Verdict> verdict,
+      PeerView peers,
+      Node node,
+      Clock clock) {
+    this.settings = settings;
+    this.members = members;
+    this.verdict = verdict;
+    this.peers = peers;
+    this.node = node;
+    this.hasVotes = settings.log() == null;
+    this.resignation = new LeaderRequest(() -> node.askLeader(Change.RESIGN), clock);
+    this.vote = new LeaderRequest(() -> node.askLeader(Change.JOIN), clock);
+    this.handOvers = new Interval(clock, HAND_OVER_AGAIN);
+    this.leaderless = new Interval(clock, FORGOTTEN_AFTER);
+    this.inspections = new Interval(clock, INSPECT_AGAIN);
+    inspections.endAfter(INSPECT_AGAIN);
+  }
+
+  public Step currentStep() {
+    return step;
+  }
+
+  private Verdict verdict() {
+    return requireNonNull(verdict.get());
+  }
+
+  private boolean needsCopy() {
+    return verdict().needsCopy();
+  }
+
+  /// Takes one step.
+  ///
+  /// @return how long to wait before the next one
+  /// @throws IOException if this node cannot be part of the cluster
+  public Duration step() throws IOException, InterruptedException {
+    Step before = step;
+    try {
+      step = next();
+    } catch (StoreFailure e) {
+      if (e.isReadError() && canCopy()) {
+        throw new IOException(members.onDamage(e), e);
+      }
+      repairOrThrow(e, e.isDamage(), Verdict.Kind.WITNESS);
+    } catch (LogFailure e) {
+      repairOrThrow(e, e.isDamage(), Verdict.Kind.DAMAGED_LOG);
+    }
+    if (step != before || step == Step.CATCH_UP) {
+      return Duration.ZERO;
+    }
+    return step == Step.SEARCH ? SEARCH_AGAIN : POLL;
+  }
+
+  private Step next() throws IOException, InterruptedException {
+    if (step != Step.BEGIN && needsCopy()) {
+      if (own().isReplacedBy(peers.present().values())) {
+        return giveUpData();
+      }
+      inspectAgainIfStuck();
+    }
+    return switch (step) {
+      case BEGIN -> begin();
+      case SEARCH -> search();
+      case AWAIT_PEERS -> hasAgreeingMajority() ? afterAgreement() : step;
+      case WITNESS -> witness();
+      case RESIGN -> resign();
+      case OPEN_DATA -> {
+        node.openData(own());
+        yield Step.COMPARE_LOGS;
+      }
+      case COMPARE_LOGS -> compareLogs();
+      case CATCH_UP -> catchUp();
+      case AWAIT_VOTE -> node.mustReopen() ? reopen() : hasVote() ? afterVote() : step;
+      case AWAIT_VOTERS -> node.mustReopen() ? reopen() : hasEnoughVoters() ? finish() : step;
+      case REOPEN_AS_LISTENER -> reopenAsListener();
+      case READY -> step;
+    };
+  }
+
+  private boolean canCopy() {
+    Membership own = members.membership();
+    return own != null && own.hasOtherCopies();
+  }
+
+  /// For damage that the inspection has not found.
+  private void repairOrThrow(RuntimeException failure, boolean isDamage, Verdict.Kind kind)
+      throws IOException {
+    if (!isDamage || !canCopy()) {
+      throw failure;
+    }
+    close();
+    members.enter(Phase.DIFFERING);
+    verdict.set(
+        new Verdict(
+            kind, own(), verdict().lastEntry(), String.valueOf(failure.getMessage()), false));
+    step = Step.BEGIN;
+  }
+
+  /// If shared storage has failed, all nodes wait for a repair that none of them needs. A witness
+  /// keeps its log open for a healthy node, which may need its vote.
+  private void inspectAgainIfStuck() throws StartAgainException {
+    if (log != null && peers.present().values().stream().anyMatch(Presence::isHealthy)) {
+      inspections.endAfter(INSPECT_AGAIN);
+    } else if (verdict().isReadError() && inspections.tryStart()) {
+      throw new StartAgainException("Checking whether the files can be read now");
+    }
+  }
+
+  private Membership own() {
+    return requireNonNull(members.membership());
+  }
+
+  private void close() {
+    node.close();
+    log = null;
+  }
+
+  // ---- finding the others
+
+  private Step begin() throws IOException {
+    Membership own = members.membership();
+    if (own == null) {
+      return Step.SEARCH;
+    }
+    if (own.phase() == Phase.JOINING) {
+      LOG.info(
+          "The data of this node is incomplete or damaged, so the node joins the cluster again");
+      former = own;
+      node.setDataAside(); // first, or its tables would count as those of a single node
+      members.forget();
+      return Step.SEARCH;
+    }
+    if (needsCopy()) {
+      LOG.error("The data of this node is damaged. {}", verdict().reason());
+    }
+    node.requireNoOtherCluster(own);
+    return meetPeers();
+  }
+
+  private Step search() throws IOException, InterruptedException {
+    Membership found = node.findCluster(former);
+    if (found == null) {
+      return step;
+    }
+    members.set(found);
+    return meetPeers();
+  }
+
+  private Step meetPeers() {
+    peers.claims().checkOwnSeat(node.presence());
+    if (!hasVotes || members.roster().voters().size() == 2) {
+      peers.presentNow(); // this node may go on alone, but not before it has asked the others
+    }
+    return Step.AWAIT_PEERS;
+  }
+
+  /// Whether a majority has about the same time as this node, and has applied the same log. A clock
+  /// that is far ahead would make sessions and messages expire on all nodes. While a node runs, its
+  /// clock does not matter.
+  ///
+  /// Only compatible nodes count. So a node of the wrong version never opens its log, and cannot be
+  /// elected and write entries that would stop the others.
+  private boolean hasAgreeingMajority() {
+    Map<String, Presence> present = peers.present();
+    if (mayBeClone(present.values())) {
+      return false;
+    }
+    Roster roster = members.roster();
+    Health own = node.presence().health();
+    long agreeing =
+        (roster.votes(settings.node()) ? 1 : 0)
+            + present.values().stream()
+                .filter(other -> other.hasSameTime() && roster.votes(other.node()))
+                .filter(other -> !other.health().contradicts(own))
+                .count();
+    if (!hasVotes) { // a majority of those that run
+      return 2 * agreeing > 1 + present.size() + peers.incompatible().size();
+    }
+    Map<String, Roster.Seat> seats = new TreeMap<>(roster.seats());
+    seats.keySet().retainAll(roster.voters());
+    // The member that was added last may never have started.
+    Map.Entry<String, Roster.Seat> last =
+        Collections.max(
+            seats.entrySet(), Comparator.comparingLong(seat -> seat.getValue().since()));
+    boolean counts =
+        last.getValue().since() == 0
+            || last.getKey().equals(settings.node())
+            || present.containsKey(last.getKey())
+            || peers.incompatible().containsKey(last.getKey());
+    return 2 * agreeing > seats.size() - (counts ? 0 : 1);
+  }
+
+  private boolean mayBeClone(Collection<Presence> others) {
+    AddressClaims claims = peers.claims();
+    return claims.original() != null
+        || others.stream()
+            .filter(own()::includes)
+            .anyMatch(other -> claims.awaits(other, settings.node(), settings.address()));
+  }
+
+  private Step afterAgreement() throws IOException {
+    return switch (own().phase()) {
+      case DIFFERING -> becomeWitness();
+      case JOINING -> Step.RESIGN;
+      case CREATING, COPYING, MEMBER -> needsCopy() ? becomeWitness() : Step.OPEN_DATA;
+      case CLONE, REMOVED -> step; // the HealthMonitor stops the node
+    };
+  }
+
+  // ---- giving up the vote
+
+  private Step becomeWitness() throws IOException {
+    LOG.info("This node keeps its damaged data until the other nodes can form a majority");
+    resignation.reset();
+    if (verdict().kind() == Verdict.Kind.DAMAGED_LOG) {
+      LOG.warn("This node cannot vote in the meantime, because its log is damaged");
+    } else if (hasVotes) {
+      log = node.openLogAsWitness(own());
+    }
+    return Step.WITNESS;
+  }
+
+  private Step witness() throws IOException {
+    if (resignation.isGranted()) {
+      return giveUpData();
+    }
+    if (leads() && handOvers.tryStart()) {
+      handOver();
+    }
+    return step;
+  }
+
+  private Step giveUpData() throws IOException {
+    close();
+    members.enter(Phase.JOINING);
+    verdict.set(Verdict.intact(own(), -1));
+    resignation.reset();
+    vote.reset();
+    return Step.BEGIN;
+  }
+
+  /// A witness wins an election if it has the longest log, but cannot do the work of a leader.
+  private void handOver() {
+    ReplicatedLog leading = requireNonNull(log);
+    Optional<String> successor =
+        peers.present().values().stream()
+            .filter(Presence::isHealthy)
+            .map(Presence::node)
+            .filter(leading.status().voters()::contains)
+            .min(Comparator.naturalOrder());
+    try {
+      successor.ifPresent(leading::transferLeadership);
+    } catch (LogFailure e) {
+      LOG.info("This node could not hand over the leadership yet: {}", e.getMessage());
+    }
+  }
+
+  /// Before the log opens. Otherwise this node would vote as soon as it has the first entries.
+  private Step resign() throws IOException {
+    if (!resignation.isGranted()) {
+      return step;
+    }
+    members.enter(Phase.COPYING);
+    return Step.OPEN_DATA;
+  }
+
+  // ---- catching up
+
+  private Step compareLogs() {
+    if (!hasAgreeingMajority()) {
+      return step;
+    }
+    log = node.openLog(own());
+    leaderless.endAfter(FORGOTTEN_AFTER);
+    return Step.CATCH_UP;
+  }
+
+  private Step reopen() {
+    close();
+    return Step.OPEN_DATA;
+  }
+
+  private Step catchUp() throws InterruptedException {
+    if (node.mustReopen()) {
+      return reopen();
+    }
+    isForgotten |= seemsForgotten();
+    // The leader sends the whole log before it grants the vote, so the request runs meanwhile.
+    var unused = hasVote();
+    return node.catchUp() ? Step.AWAIT_VOTE : step;
+  }
+
+  /// A node that is restored from a snapshot may have given up its vote since. The leader then
+  /// sends it nothing until it joins again.
+  private boolean seemsForgotten() {
+    if (requireNonNull(log).leader() != null || !hasVotes) {
+      leaderless.endAfter(FORGOTTEN_AFTER);
+      return false;
+    }
+    return peers.present().values().stream().anyMatch(Presence::isHealthy)
+        && !node.presence().health().hasSteppedAside()
+        && leaderless.tryStart();
+  }
+
+  /// A node that has been elected has its vote, although no other node can confirm that.
+  private boolean hasVote() {
+    boolean needsVote = own().phase() == Phase.COPYING || isForgotten;
+    return !needsVote || leads() || vote.isGranted();
+  }
+
+  private boolean leads() {
+    return log != null && settings.node().equals(log.leader());
+  }
+
+  /// The first entries of a log name the node that created the cluster as the only voter. If that
+  /// node copies the log anew and crashes after these, it can elect itself. It must not serve then.
+  private Step afterVote() throws IOException {
+    Phase phase = own().phase();
+    boolean votesAlone = requireNonNull(log).status().voters().equals(Set.of(settings.node()));
+    return phase == Phase.CREATING || phase == Phase.COPYING && votesAlone
+        ? Step.AWAIT_VOTERS
+        : finish();
+  }
+
+  private boolean hasEnoughVoters() {
+    return requireNonNull(log).status().voters().size() > members.roster().voters().size() / 2;
+  }
+
+  private Step finish() throws IOException {
+    Membership own = own();
+    if (own.phase() == Phase.COPYING
+        && !own.roster().votes(settings.node())
+        && !hasReopenedAsListener) {
+      return Step.REOPEN_AS_LISTENER;
+    }
+    members.enter(Phase.MEMBER);
+    node.onReady(own);
+    return Step.READY;
+  }
+
+  private Step reopenAsListener() {
+    ReplicatedLog open = requireNonNull(log);
+    if (!open.nonVoters().contains(settings.node()) && !open.hasClosed()) {
+      return step;
+    }
+    hasReopenedAsListener = true;
+    return reopen();
+  }
+
+  /// A sentence for the log, if the start waits for something unusual.
+  public @Nullable String waitsFor() {
+    Presence own = node.presence();
+    Map<String, Presence> present = peers.present();
+    if (own.health().hasSteppedAside()) {
+      return "The disk is nearly full. This node catches up with the others when it has room again";
+    }
+    List<String> contradicting =
+        present.values().stream()
+            .filter(other -> other.health().contradicts(own.health()))
+            .map(Presence::node)
+            .sorted()
+            .toList();
+    return step == Step.COMPARE_LOGS && !contradicting.isEmpty()
+        ? "This node has applied a different log than %s, which can happen after restoring snapshots taken at different times. Start the other nodes, so that a majority can decide"
+            .formatted(contradicting)
+        : null;
+  }
+}

@@ -1,0 +1,114 @@
+package io.relais.cluster.state;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.relais.cluster.log.ReplicatedLog.Position;
+import io.relais.storage.PrivateFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A file that says which entry of the log the tables end with, so that a start can continue with
+/// them. It has the last two entries, each with the number of commands that the tables then count.
+///
+/// It is never synced. Each entry adds commands, so tables that a crash has left elsewhere match
+/// neither number, and the node starts from its checkpoint.
+///
+/// Owner: the thread that applies entries.
+public final class AppliedMark implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AppliedMark.class);
+  private static final String FILE = "tables";
+  private static final int CHECKED_BYTES = 6 * Long.BYTES;
+
+  /// @param commands -1 while the entry is being applied
+  public record Point(Position entry, long commands) {
+    static final Point NONE = new Point(Position.NONE, -1);
+  }
+
+  /// What the last run has left.
+  public record Left(Point before, Point last) {
+    public static final Left NOTHING = new Left(Point.NONE, Point.NONE);
+
+    /// The last entry in tables that count these commands; null: unknown.
+    public @Nullable Position entryAt(long commands) {
+      return commands == last.commands
+          ? last.entry
+          : commands == before.commands ? before.entry : null;
+    }
+
+    /// The index of the entry that was being applied; -1: none.
+    public long unfinished() {
+      return last.commands < 0 ? last.entry.index() : -1;
+    }
+  }
+
+  private final FileChannel file;
+  private final ByteBuffer bytes = ByteBuffer.allocate(CHECKED_BYTES + Long.BYTES);
+
+  public AppliedMark(Path logFolder) throws IOException {
+    file = PrivateFiles.open(logFolder.resolve(FILE), CREATE, WRITE);
+  }
+
+  public static boolean isIn(Path logFolder) {
+    return Files.exists(logFolder.resolve(FILE));
+  }
+
+  public static Left read(Path logFolder) throws IOException {
+    Path path = logFolder.resolve(FILE);
+    if (Files.notExists(path) || Files.size(path) != CHECKED_BYTES + Long.BYTES) {
+      return Left.NOTHING;
+    }
+    ByteBuffer from = ByteBuffer.wrap(Files.readAllBytes(path));
+    var left = new Left(point(from), point(from));
+    return from.getLong() == checksum(from) ? left : Left.NOTHING;
+  }
+
+  public static void delete(Path logFolder) throws IOException {
+    if (Files.deleteIfExists(logFolder.resolve(FILE))) {
+      PrivateFiles.sync(logFolder);
+    }
+  }
+
+  private static Point point(ByteBuffer from) {
+    return new Point(new Position(from.getLong(), from.getLong()), from.getLong());
+  }
+
+  public void write(Point before, Point last) {
+    bytes.clear();
+    put(before);
+    put(last);
+    bytes.putLong(checksum(bytes)).flip();
+    try {
+      file.write(bytes, 0);
+    } catch (IOException e) { // an old mark only costs time
+      LOG.debug("The last applied entry cannot be recorded: {}", e.toString());
+    }
+  }
+
+  private void put(Point point) {
+    bytes.putLong(point.entry.term()).putLong(point.entry.index()).putLong(point.commands);
+  }
+
+  private static long checksum(ByteBuffer of) {
+    var checksum = new CRC32C();
+    checksum.update(of.slice(0, CHECKED_BYTES));
+    return checksum.getValue();
+  }
+
+  @Override
+  public void close() {
+    try {
+      file.close();
+    } catch (IOException e) {
+      LOG.debug(
+          "The file that records the last applied entry did not close cleanly: {}", e.toString());
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.relais.cluster.state;
+
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.storage.Command;
+import io.relais.storage.Documents;
+import io.relais.storage.State;
+import io.relais.storage.StateSizes;
+
+/// The generation of defaults that an installation was created with. A `ChangedDefault` depends on
+/// it. The generation is a document in the state, so all nodes of a cluster, and all backups and
+/// exports, have the same one. It is written once, before the first client connects.
+public final class Generation {
+  /// Installations that were created by 1.1.0 or earlier. They have no document.
+  public static final int UP_TO_1_1 = 0;
+
+  /// Installations that were created by the first release after 1.1.0.
+  public static final int AFTER_1_1 = 1;
+
+  /// Installations that were created by the first release after 1.2.0.
+  public static final int AFTER_1_2 = 2;
+
+  /// The generation of the installations that this build creates.
+  private static final int NEWEST = AFTER_1_2;
+
+  public static final String COLLECTION = "installation";
+  private static final String ID = "generation";
+
+  private Generation() {}
+
+  public static int of(Documents documents) {
+    String stored = documents.get(COLLECTION, ID);
+    return stored == null ? UP_TO_1_1 : Integer.parseInt(stored);
+  }
+
+  /// Whether the state has no generation and has never been used. Every release stores its limits
+  /// before it accepts clients. An imported export has no limits, so the contents count too.
+  public static boolean isUnused(State state) {
+    StateSizes sizes = state.sizes();
+    return !state.hasLimits()
+        && state.documents().collections().stream().allMatch(KnownMembers.COLLECTION::equals)
+        && state.users().isEmpty()
+        && sizes.sessions() == 0
+        && sizes.queuedMessages() == 0
+        && sizes.retainedMessages() == 0
+        && sizes.delayedMessages() == 0;
+  }
+
+  /// The command for a state that [#isUnused]. If several nodes send it, the first one wins.
+  public static Command storeNewest() {
+    return new Command.PutDocument(COLLECTION, ID, true, Integer.toString(NEWEST));
+  }
+}

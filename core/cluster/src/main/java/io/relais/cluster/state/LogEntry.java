@@ -1,0 +1,75 @@
+package io.relais.cluster.state;
+
+import io.relais.cluster.health.ReplicaCheck.Report;
+import io.relais.storage.ClusterFormats;
+import io.relais.storage.Command;
+import io.relais.storage.CommandCodec;
+import io.relais.storage.table.ByteReader;
+import io.relais.storage.table.ByteWriter;
+import io.relais.storage.table.StoreFailure;
+import java.util.ArrayList;
+import java.util.List;
+
+/// An entry of the cluster's log: a batch of commands that all nodes apply.
+///
+/// @param format the cluster format in which it was written
+/// @param begin identifies the batch
+/// @param logTimeMillis the log time of the node that sent it
+/// @param wallMillis the system time of that node
+/// @param report the state of that node after an earlier entry. Format 1 has none
+public record LogEntry(
+    int format,
+    Command.BeginBatch begin,
+    long logTimeMillis,
+    long wallMillis,
+    Report report,
+    List<Command> commands) {
+
+  /// Begins to write one. Its commands follow.
+  public static ByteWriter begin(
+      int format, Command.BeginBatch begin, long logTimeMillis, long wallMillis, Report report) {
+    var to = new ByteWriter(1024);
+    to.u1(format).u8(logTimeMillis).u8(wallMillis);
+    if (format > 1) {
+      to.u8(report.index()).u8(report.digest());
+    }
+    CommandCodec.write(to, begin);
+    return to;
+  }
+
+  /// Whether this is the first entry of a starting node, which does not know the log time yet.
+  boolean isNodeUp() {
+    return commands.size() == 1 && commands.getFirst() instanceof Command.NodeUp;
+  }
+
+  public LogEntry withoutCommands() {
+    return new LogEntry(format, begin, logTimeMillis, wallMillis, report, List.of());
+  }
+
+  /// Reads only the log time, which follows the format.
+  public static long logTimeOf(byte[] bytes) {
+    return new ByteReader(bytes, 1).u8();
+  }
+
+  /// @throws StoreFailure if the entry is damaged, or has a format that this build cannot read
+  public static LogEntry read(byte[] bytes) {
+    var from = new ByteReader(bytes);
+    int format = from.u1();
+    if (!ClusterFormats.OWN.reads(format)) {
+      throw new StoreFailure(
+          "An entry for the cluster's log has the format %d, but this node %s. Run the same version of Relais as on the other nodes"
+              .formatted(format, ClusterFormats.OWN));
+    }
+    long logTimeMillis = from.u8();
+    long wallMillis = from.u8();
+    Report report = format > 1 ? new Report(from.u8(), from.u8()) : Report.NONE;
+    if (!(CommandCodec.read(from) instanceof Command.BeginBatch begin)) {
+      throw new StoreFailure("A log entry does not identify its batch");
+    }
+    List<Command> commands = new ArrayList<>();
+    while (!from.isAtEnd()) {
+      commands.add(CommandCodec.read(from));
+    }
+    return new LogEntry(format, begin, logTimeMillis, wallMillis, report, commands);
+  }
+}

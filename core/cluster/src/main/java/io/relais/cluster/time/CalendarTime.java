@@ -1,0 +1,128 @@
+package io.relais.cluster.time;
+
+import io.relais.cluster.state.Generation;
+import io.relais.storage.Command;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Converts between log time and calendar time, which is the time of this node's system clock. The
+/// two differ once the clock has been stepped, so every log time that a user sees or enters must be
+/// converted here.
+///
+/// Owner: any thread may convert times, without a lock. One thread calls [#update] and [#unsaved].
+public final class CalendarTime {
+  private static final Logger LOG = LoggerFactory.getLogger(CalendarTime.class);
+  private static final String DOCUMENT_ID = "clock-offsets";
+
+  /// If reading both clocks takes longer, the thread was paused, and the offset is not reliable.
+  private static final long READING_MILLIS_MAX = 100;
+
+  /// @param checkedMillis the log time of the last comparison with the system clock
+  private record Known(ClockOffsets offsets, long checkedMillis) {}
+
+  private final InstantSource clock;
+  private final LongSupplier logTime;
+  private final Supplier<Map<String, String>> documents;
+  private final String documentId;
+  private volatile Known known;
+
+  /// @param documents the collection `installation`
+  /// @param clusterNode the name of this node; null for a single node, whose name can change
+  /// @param startMillis the first log time of this run of the node
+  public CalendarTime(
+      InstantSource clock,
+      LongSupplier logTime,
+      Supplier<Map<String, String>> documents,
+      @Nullable String clusterNode,
+      long startMillis) {
+    this.clock = clock;
+    this.logTime = logTime;
+    this.documents = documents;
+    this.documentId = clusterNode == null ? DOCUMENT_ID : DOCUMENT_ID + "-" + clusterNode;
+    long offsetMillis = clock.millis() - logTime.getAsLong();
+    ClockOffsets stored = restore(documents.get(), documentId, offsetMillis);
+    this.known = new Known(stored.afterStart(startMillis, offsetMillis), startMillis);
+  }
+
+  /// A node without offsets of its own, such as a new member of a cluster, copies the offsets of a
+  /// node whose clock agrees with its own.
+  private static ClockOffsets restore(Map<String, String> documents, String id, long offsetMillis) {
+    String own = documents.get(id);
+    if (own != null) {
+      return parse(id, own);
+    }
+    return documents.entrySet().stream()
+        .filter(document -> document.getKey().startsWith(DOCUMENT_ID))
+        .map(document -> parse(document.getKey(), document.getValue()))
+        .filter(offsets -> offsets.matches(offsetMillis))
+        .findFirst()
+        .orElse(ClockOffsets.NONE);
+  }
+
+  private static ClockOffsets parse(String id, String text) {
+    try {
+      return ClockOffsets.parse(text);
+    } catch (IllegalArgumentException e) {
+      LOG.warn(
+          "Ignoring the invalid document {}/{}, so times from before this start may be shown incorrectly: {}",
+          Generation.COLLECTION,
+          id,
+          e.getMessage());
+      return ClockOffsets.NONE;
+    }
+  }
+
+  /// The calendar time of a past or future log time.
+  public Instant toInstant(long logTimeMillis) {
+    return Instant.ofEpochMilli(logTimeMillis).plusMillis(check().offsets.millisAt(logTimeMillis));
+  }
+
+  /// The log time at which the system clock will show this time, unless it is stepped before.
+  public long toLogTimeMillis(Instant time) {
+    return time.toEpochMilli() - check().offsets.currentMillis();
+  }
+
+  /// The time of the system clock, in whole milliseconds.
+  public Instant now() {
+    return Instant.ofEpochMilli(clock.millis());
+  }
+
+  /// Records a step of the system clock. Conversions follow a step immediately, but only regular
+  /// calls of this method tell when the step happened.
+  ///
+  /// @return the size of the step since the last call, or zero. Negative: the clock went back
+  public Duration update() {
+    long before = known.offsets.currentMillis();
+    Known checked = check();
+    known = checked;
+    return Duration.ofMillis(checked.offsets.currentMillis() - before);
+  }
+
+  private Known check() {
+    Known last = known;
+    long nowMillis = logTime.getAsLong();
+    long offsetMillis = clock.millis() - nowMillis;
+    if (last.offsets.matches(offsetMillis)) {
+      return new Known(last.offsets, nowMillis);
+    }
+    return logTime.getAsLong() - nowMillis > READING_MILLIS_MAX
+        ? last
+        : new Known(last.offsets.afterStep(last.checkedMillis + 1, offsetMillis), nowMillis);
+  }
+
+  /// The command that stores the offsets for later runs, or null if the store is up to date. A node
+  /// whose clock was never stepped stores nothing.
+  public @Nullable Command unsaved() {
+    String text = known.offsets.format();
+    return text.equals(documents.get().getOrDefault(documentId, ""))
+        ? null
+        : new Command.PutDocument(Generation.COLLECTION, documentId, false, text);
+  }
+}

@@ -1,0 +1,125 @@
+package io.relais.cluster.time;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/// How far the system clock was ahead of log time, for each period of log time. A period begins
+/// when the node starts, and when a trusted clock is stepped. Only the offset of the current period
+/// can change, so a correction of the clock does not move the times of earlier periods.
+///
+/// Owner: immutable. Limits: [#PERIODS_MAX] periods. Beyond that, neighbors are merged.
+final class ClockOffsets {
+  static final int PERIODS_MAX = 1_000;
+
+  /// A smaller change of the offset is not a step of the clock.
+  private static final long TOLERANCE_MILLIS = 1_000;
+
+  private static final long TRUSTED_AFTER_MILLIS = Duration.ofDays(1).toMillis();
+
+  /// Covers the times from before the first recorded period.
+  private static final Period FIRST = new Period(Long.MIN_VALUE, 0);
+
+  /// Log time has always been equal to the system clock.
+  static final ClockOffsets NONE = new ClockOffsets(List.of(FIRST));
+
+  /// @param startMillis in log time. The period ends where the next period starts
+  private record Period(long startMillis, long offsetMillis) {}
+
+  private final List<Period> periods;
+
+  private ClockOffsets(List<Period> periods) {
+    this.periods = periods;
+  }
+
+  /// Reads the result of [#format].
+  ///
+  /// @throws IllegalArgumentException if the text has another format
+  static ClockOffsets parse(String text) {
+    List<Period> periods = new ArrayList<>(List.of(FIRST));
+    for (String pair : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
+      String[] numbers = pair.split(":", -1);
+      if (numbers.length != 2 || Long.parseLong(numbers[0]) <= periods.getLast().startMillis) {
+        throw new IllegalArgumentException(
+            "expected START:OFFSET with ascending start times, but found '" + pair + "'");
+      }
+      periods.add(new Period(Long.parseLong(numbers[0]), Long.parseLong(numbers[1])));
+    }
+    return new ClockOffsets(periods);
+  }
+
+  /// `START:OFFSET` for each change of the offset, separated by spaces.
+  String format() {
+    var text = new StringJoiner(" ");
+    for (int i = 1; i < periods.size(); i++) {
+      Period period = periods.get(i);
+      if (period.offsetMillis != periods.get(i - 1).offsetMillis) {
+        text.add(period.startMillis + ":" + period.offsetMillis);
+      }
+    }
+    return text.toString();
+  }
+
+  long currentMillis() {
+    return periods.getLast().offsetMillis;
+  }
+
+  /// Whether a measured offset equals the current offset, within the tolerance.
+  boolean matches(long offsetMillis) {
+    return Math.abs(offsetMillis - currentMillis()) < TOLERANCE_MILLIS;
+  }
+
+  /// The offset at a log time. Times in the future have the current offset.
+  long millisAt(long logTimeMillis) {
+    int index = periods.size() - 1;
+    while (periods.get(index).startMillis > logTimeMillis) {
+      index--;
+    }
+    return periods.get(index).offsetMillis;
+  }
+
+  /// Begins the period of a new run of the node.
+  ClockOffsets afterStart(long logTimeMillis, long offsetMillis) {
+    return with(new Period(logTimeMillis, matches(offsetMillis) ? currentMillis() : offsetMillis));
+  }
+
+  /// Applies a step of the clock. Usually the clock was wrong since the start of the current
+  /// period, and the step corrects the whole period. But a clock that has run for a day, and for
+  /// longer than the size of the step, is trusted: it has only drifted, or the machine was
+  /// suspended. Then the earlier times stay as they are.
+  ClockOffsets afterStep(long logTimeMillis, long offsetMillis) {
+    Period current = periods.getLast();
+    long stepMillis = Math.abs(offsetMillis - current.offsetMillis);
+    boolean wasTrusted =
+        current.startMillis <= logTimeMillis - Math.max(TRUSTED_AFTER_MILLIS, stepMillis);
+    return with(new Period(wasTrusted ? logTimeMillis : current.startMillis, offsetMillis));
+  }
+
+  private ClockOffsets with(Period newest) {
+    List<Period> next = new ArrayList<>(periods);
+    next.removeIf(period -> period.startMillis >= newest.startMillis);
+    next.add(newest);
+    while (next.size() > PERIODS_MAX) {
+      next.remove(leastImportant(next));
+    }
+    return new ClockOffsets(next);
+  }
+
+  /// The index of the past period whose times move least, relative to their age, if they get the
+  /// offset of the previous period.
+  private static int leastImportant(List<Period> periods) {
+    long nowMillis = periods.getLast().startMillis;
+    int best = 1;
+    double smallestError = Double.MAX_VALUE;
+    for (int i = 1; i < periods.size() - 1; i++) {
+      double shiftMillis = Math.abs(periods.get(i).offsetMillis - periods.get(i - 1).offsetMillis);
+      double error = shiftMillis / (nowMillis - periods.get(i + 1).startMillis + 1);
+      if (error < smallestError) {
+        smallestError = error;
+        best = i;
+      }
+    }
+    return best;
+  }
+}

@@ -1,0 +1,8 @@
+/// Converts between log time, which never runs backwards, and the time of the system clock. Start
+/// with `CalendarTime`.
+///
+/// This package is internal.
+@NullMarked
+package io.relais.cluster.time;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package io.relais.cluster.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.runtime.ManualClock;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/// When checkpoints are due, which depends on neither the storage nor the thread.
+class CheckpointKeeperTest {
+  private final ManualClock clock = new ManualClock();
+
+  @SuppressWarnings("NullAway")
+  private final CheckpointKeeper keeper =
+      new CheckpointKeeper(null, Map::of, null, () -> {}, null, clock);
+
+  @Test
+  void a_quiet_node_needs_no_checkpoint() {
+    clock.advance(Duration.ofDays(1));
+
+    assertThat(keeper.needsEntry()).isFalse();
+    assertThat(keeper.takeDue()).isFalse();
+  }
+
+  @Test
+  void a_renewal_makes_two_checkpoints_soon_even_on_a_quiet_node() {
+    keeper.renewAll();
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(keeper.needsEntry()).isTrue();
+      keeper.onApplied(20);
+      assertThat(keeper.needsEntry()).isFalse();
+      assertThat(keeper.takeDue()).isFalse();
+      clock.advance(Duration.ofSeconds(10));
+      assertThat(keeper.takeDue()).isTrue();
+    }
+
+    assertThat(keeper.needsEntry()).isFalse();
+    keeper.onApplied(20);
+    clock.advance(Duration.ofSeconds(119));
+    assertThat(keeper.takeDue()).isFalse();
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(keeper.takeDue()).isTrue();
+  }
+}

@@ -1,0 +1,41 @@
+package io.relais.cluster.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.cluster.Lane;
+import io.relais.cluster.ordering.Requests;
+import io.relais.cluster.ordering.Requests.Request;
+import io.relais.cluster.ordering.Requests.Submission;
+import io.relais.storage.Command;
+import io.relais.storage.Message;
+import io.relais.storage.table.HeapTables;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class DiskSpaceTest {
+  private final DiskSpace space = new DiskSpace(new HeapTables(), 0);
+
+  @Test
+  void no_message_of_a_series_overtakes_a_refused_one() {
+    var series = new Lane.Series();
+    assertThat(space.hasRoomFor(message(series), false)).isTrue();
+    assertThat(space.hasRoomFor(message(series), true)).isFalse();
+
+    assertThat(space.hasRoomFor(message(series), false)).isFalse();
+    assertThat(space.hasRoomFor(message(new Lane.Series()), false)).isTrue();
+    assertThat(space.hasRoomFor(message(null), false)).isTrue();
+  }
+
+  private static Submission message(Lane.@Nullable Series series) {
+    var requests = new Requests();
+    Lane lane = requests.lane(Runnable::run);
+    Message message = Message.of("a", new byte[1], 1, false);
+    lane.submit(new Command.Append(message, null, 0, 0, List.of()), series, _ -> {}, _ -> {});
+    lane.flush();
+    List<Request> arrived = new ArrayList<>();
+    requests.gather(arrived, Long.MAX_VALUE);
+    return (Submission) arrived.getFirst();
+  }
+}

@@ -1,0 +1,70 @@
+package io.relais.cluster.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.relais.runtime.ManualClock;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.Tables;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ScrubberTest {
+  private final ManualClock clock = new ManualClock();
+  private final StoreHealth health = new StoreHealth();
+  private final List<Duration> waits = new ArrayList<>();
+  private int intactPasses;
+  private StoreFailure failure = StoreFailure.damage("9.sst has a wrong checksum", null);
+  private final Tables tables =
+      (Tables)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(), new Class<?>[] {Tables.class}, new TwoFiles());
+
+  /// Two files of 64 MiB.
+  private final class TwoFiles implements InvocationHandler {
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) {
+      if (intactPasses-- == 0) {
+        throw failure;
+      }
+      var afterFile = (LongPredicate) arguments[0];
+      assertThat(LongStream.of(64 << 20, 64 << 20).allMatch(afterFile)).isTrue();
+      return null;
+    }
+  }
+
+  @Test
+  void a_clean_pass_clears_a_read_error() {
+    failure = StoreFailure.readError("9.sst: Input/output error", null);
+    List<Boolean> wasDamaged = new ArrayList<>();
+
+    new Scrubber(tables, health, clock)
+        .run(time -> wasDamaged.add(health.damage() != null) && time.toMinutes() == 0);
+
+    assertThat(wasDamaged).containsExactly(false, true, true, true, false);
+  }
+
+  @Test
+  void it_reads_at_a_limited_rate_notes_each_clean_pass_and_stops_at_damage() {
+    intactPasses = 1;
+    long startMillis = clock.millis();
+
+    new Scrubber(tables, health, clock)
+        .run(
+            time -> {
+              clock.advance(time);
+              return waits.add(time);
+            });
+
+    assertThat(waits).extracting(Duration::toSeconds).containsExactly(10L, 4L, 4L, 800L, 600L);
+    assertThat(health.cleanScrubMillis()).isEqualTo(startMillis + 18_000);
+    assertThat(health.damage()).contains("9.sst");
+  }
+}

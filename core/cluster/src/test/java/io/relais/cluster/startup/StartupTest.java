@@ -1,0 +1,175 @@
+package io.relais.cluster.startup;
+
+import static io.relais.cluster.Fakes.fake;
+import static io.relais.cluster.TestPresence.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.cluster.TestPresence;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.membership.KnownMembers;
+import io.relais.cluster.membership.Membership;
+import io.relais.cluster.membership.Membership.Phase;
+import io.relais.cluster.peer.AddressClaims;
+import io.relais.cluster.peer.PeerView;
+import io.relais.cluster.peer.Presence;
+import io.relais.cluster.startup.Startup.Step;
+import io.relais.runtime.ManualClock;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StartupTest {
+  private final ManualClock clock = new ManualClock();
+  private final Presence own = healthy("n1");
+  private final Map<String, Presence> present = new HashMap<>();
+  private final List<String> events = new ArrayList<>();
+  private final CompletableFuture<Boolean> leaderResponse = new CompletableFuture<>();
+
+  private Startup startup(Phase phase) throws IOException {
+    return startup(
+        phase, phase == Phase.DIFFERING ? Verdict.Kind.WITNESS : Verdict.Kind.INTACT, false);
+  }
+
+  private Startup startup(Phase phase, Verdict.Kind kind, boolean isReadError) throws IOException {
+    InetSocketAddress address = TestPresence.address("n1");
+    var settings =
+        new ClusterSettings(
+            "n1",
+            address,
+            address,
+            own.roster(),
+            null,
+            null,
+            Path.of("data"),
+            Duration.ZERO,
+            0,
+            null);
+    var membership =
+        new Membership(phase, TestPresence.CLUSTER, "n1", own.roster(), Presence.OWN_LOG);
+    var claims = new AddressClaims(_ -> own, clock);
+    PeerView peers =
+        fake(
+            PeerView.class,
+            method ->
+                switch (method) {
+                  case "present" -> present;
+                  case "incompatible" -> Map.of();
+                  case "claims" -> claims;
+                  default -> throw new AssertionError(method);
+                });
+    ReplicatedLog leaderlessLog = fake(ReplicatedLog.class, _ -> null);
+    Startup.Node node =
+        fake(
+            Startup.Node.class,
+            method ->
+                switch (method) {
+                  case "presence" -> own;
+                  case "catchUp", "mustReopen" -> false;
+                  case "requireNoOtherCluster", "findCluster" -> null;
+                  case "askLeader" -> record(method, leaderResponse);
+                  case "openLog", "openLogAsWitness" -> record(method, leaderlessLog);
+                  default -> record(method, null);
+                });
+    var members = new KnownMembers(settings, membership, _ -> {}, _ -> {});
+    var verdict = new AtomicReference<>(new Verdict(kind, membership, 0, "", isReadError));
+    return new Startup(settings, members, verdict, peers, node, clock);
+  }
+
+  private @Nullable Object record(String event, @Nullable Object result) {
+    events.add(event);
+    return result;
+  }
+
+  private static void run(Startup startup) throws IOException, InterruptedException {
+    for (int i = 0; i < 10; i++) {
+      var _ = startup.step();
+    }
+  }
+
+  @Test
+  void a_member_opens_nothing_until_it_has_met_a_majority() throws Exception {
+    Startup startup = startup(Phase.MEMBER);
+    run(startup);
+    assertThat(events).isEmpty();
+
+    present.put("n2", healthy("n2"));
+    run(startup);
+
+    assertThat(events).containsExactly("openData", "openLog");
+    assertThat(startup.currentStep()).isEqualTo(Step.CATCH_UP);
+  }
+
+  @Test
+  void only_the_time_with_an_open_log_counts_as_time_without_a_leader() throws Exception {
+    Startup startup = startup(Phase.MEMBER);
+    run(startup);
+    clock.advance(Duration.ofMinutes(1));
+    present.put("n2", healthy("n2"));
+    run(startup);
+    assertThat(events).doesNotContain("askLeader");
+
+    clock.advance(Duration.ofSeconds(10));
+    run(startup);
+
+    assertThat(events).contains("askLeader");
+  }
+
+  @Test
+  void a_node_with_a_damaged_log_never_opens_it() throws Exception {
+    present.put("n2", healthy("n2"));
+
+    run(startup(Phase.MEMBER, Verdict.Kind.DAMAGED_LOG, false));
+
+    assertThat(events).containsExactly("askLeader");
+  }
+
+  @Test
+  void unreadable_files_are_inspected_again_while_no_node_can_repair_them() throws Exception {
+    present.put("n2", TestPresence.of("n2").damaged().build());
+    Startup startup = startup(Phase.MEMBER, Verdict.Kind.WITNESS, true);
+    run(startup);
+
+    clock.advance(Duration.ofSeconds(15));
+
+    assertThatThrownBy(startup::step).isInstanceOf(StartAgainException.class);
+    assertThat(events).doesNotContain("setDataAside");
+  }
+
+  @Test
+  void an_unreadable_log_is_inspected_again_although_a_healthy_node_refuses_the_repair()
+      throws Exception {
+    present.put("n2", healthy("n2"));
+    Startup startup = startup(Phase.MEMBER, Verdict.Kind.DAMAGED_LOG, true);
+    run(startup);
+
+    clock.advance(Duration.ofSeconds(15));
+
+    assertThatThrownBy(startup::step).isInstanceOf(StartAgainException.class);
+  }
+
+  @Test
+  void a_damaged_node_keeps_its_data_and_its_vote_until_the_leader_takes_the_vote()
+      throws Exception {
+    present.put("n2", healthy("n2"));
+    Startup startup = startup(Phase.DIFFERING);
+    run(startup);
+    assertThat(events).containsExactly("openLogAsWitness", "askLeader");
+
+    leaderResponse.complete(true);
+    run(startup);
+
+    assertThat(events).endsWith("close", "setDataAside");
+    assertThat(startup.currentStep()).isEqualTo(Step.SEARCH);
+  }
+}

@@ -1,0 +1,270 @@
+package io.relais.node.authentication;
+
+import io.relais.broker.access.Authentication;
+import io.relais.broker.access.AuthenticationSource;
+import io.relais.broker.access.BuiltInUsers;
+import io.relais.broker.access.DecoySalts;
+import io.relais.broker.access.PasswordFile;
+import io.relais.broker.access.Passwords;
+import io.relais.broker.access.Rehashing;
+import io.relais.runtime.Closeables;
+import io.relais.runtime.Threads;
+import io.relais.server.config.AuthenticationConfiguration;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.ListenerConfiguration;
+import io.relais.storage.Users;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The configured sources of authentication. When the configuration changes, old sources stay open
+/// for a while, so that running logins can finish.
+///
+/// Owner: one thread at a time may change them.
+public final class AuthenticationSources implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AuthenticationSources.class);
+  private static final Duration UNTIL_CLOSED = Duration.ofSeconds(30);
+
+  /// The part of a configuration that decides about sources.
+  ///
+  /// @param listeners by their names
+  record Wanted(AuthenticationConfiguration shared, Map<String, OfListener> listeners) {
+    record OfListener(List<String> sources, @Nullable Path passwordFile) {
+      boolean asks(AuthenticationSource source) {
+        return ListenerConfiguration.asks(sources, source.name());
+      }
+    }
+
+    static Wanted of(Configuration configuration) {
+      Map<String, OfListener> listeners = new LinkedHashMap<>();
+      configuration
+          .listeners()
+          .forEach(
+              one ->
+                  listeners.put(one.name(), new OfListener(one.userSources(), one.passwordFile())));
+      return new Wanted(configuration.authentication(), listeners);
+    }
+
+    Set<Path> passwordFiles() {
+      return Stream.concat(
+              Stream.of(shared.passwordFile()),
+              listeners.values().stream().map(OfListener::passwordFile))
+          .filter(Objects::nonNull)
+          .collect(Collectors.toSet());
+    }
+  }
+
+  /// The sources of one configuration.
+  private record Opened(
+      Wanted wanted,
+      Map<Path, PasswordFile> files,
+      List<AuthenticationSource> following,
+      List<AutoCloseable> closeables) {
+    static Opened of(Wanted wanted, SourceOpener opener) throws IOException {
+      List<AutoCloseable> closeables = new ArrayList<>();
+      Map<Path, PasswordFile> files = new HashMap<>();
+      for (Path path : wanted.passwordFiles()) {
+        files.put(path, new PasswordFile(path));
+      }
+      try {
+        List<AuthenticationSource> following = opener.open(wanted.shared, closeables);
+        closeables.addAll(files.values());
+        return new Opened(wanted, files, following, closeables);
+      } catch (IOException | RuntimeException e) {
+        Closeables.closeAll(closeables);
+        throw e;
+      }
+    }
+
+    List<AuthenticationSource> following(String listener) {
+      Wanted.OfListener of = wanted.listeners.get(listener);
+      return following.stream().filter(one -> of != null && of.asks(one)).toList();
+    }
+  }
+
+  private final List<AuthenticationSource> first;
+  private final SourceOpener opener;
+  private final Passwords passwords;
+  private final List<Thread> retiring = new ArrayList<>();
+  private Opened opened;
+  private volatile Consumer<Collection<String>> removed = names -> {};
+  private @Nullable BuiltInUsers users;
+  private final Authentication authentication = new Authentication(List.of());
+  private @Nullable DecoySalts salts;
+  private @Nullable Rehashing rehashing;
+
+  /// @param first sources that are asked before the configured ones
+  /// @throws IOException with the file that causes the problem
+  public AuthenticationSources(
+      List<AuthenticationSource> first, SourceOpener opener, Configuration configuration)
+      throws IOException {
+    this.first = first;
+    this.opener = opener;
+    this.passwords = opener.passwords();
+    this.opened = Opened.of(Wanted.of(configuration), opener);
+  }
+
+  /// Adds the users in the store. Called once.
+  public Authentication begin(Users stored) {
+    users = new BuiltInUsers(null, stored, passwords);
+    use();
+    return authentication;
+  }
+
+  /// Accepts logins with SCRAM from now on. Called once.
+  public void acceptScram(DecoySalts forUnknownUsers) {
+    salts = forUnknownUsers;
+    for (String listener : opened.wanted.listeners.keySet()) {
+      for (AuthenticationSource source : authentication.sourcesOf(listener)) {
+        if (source instanceof BuiltInUsers builtIn) {
+          builtIn.acceptScram(forUnknownUsers);
+        }
+      }
+    }
+    users().acceptScram(forUnknownUsers);
+  }
+
+  /// Sets who replaces hashes, if the configuration asks for that. Called once.
+  public void rehashBy(Rehashing by) {
+    rehashing = by;
+    useAlgorithm();
+  }
+
+  private void useAlgorithm() {
+    AuthenticationConfiguration shared = opened.wanted.shared;
+    users().hashWith(shared.passwordHash(), shared.rehash() ? rehashing : null);
+  }
+
+  private void use() {
+    Opened now = opened;
+    AuthenticationConfiguration shared = now.wanted.shared;
+    users()
+        .change(
+            now.files.get(shared.passwordFile()), listener -> !now.following(listener).isEmpty());
+    users().limitWrongPasswords(shared.wrongPasswords());
+    useAlgorithm();
+    List<AuthenticationSource> all = new ArrayList<>(first);
+    all.add(users());
+    all.addAll(now.following);
+    Map<String, List<AuthenticationSource>> byListener = new HashMap<>();
+    now.wanted.listeners.forEach(
+        (listener, wanted) -> {
+          List<AuthenticationSource> asked =
+              new ArrayList<>(wanted.sources.isEmpty() ? List.of() : first);
+          PasswordFile own = now.files.get(wanted.passwordFile);
+          if (own != null) {
+            asked.add(ownUsers(listener, own));
+            all.add(asked.getLast());
+          } else if (wanted.asks(users())) {
+            asked.add(users());
+          }
+          asked.addAll(now.following(listener));
+          byListener.put(listener, asked);
+        });
+    authentication.change(all, byListener);
+    now.files.values().forEach(file -> file.watch(names -> removed.accept(names)));
+  }
+
+  private BuiltInUsers ownUsers(String listener, PasswordFile file) {
+    var own =
+        BuiltInUsers.ofListener(listener, file, passwords, !opened.following(listener).isEmpty());
+    own.limitWrongPasswords(opened.wanted.shared.wrongPasswords());
+    if (salts != null) {
+      own.acceptScram(salts);
+    }
+    return own;
+  }
+
+  /// @param told gets the users that were deleted from a password file, to disconnect their
+  ///   clients. Any thread
+  public void onRemoved(Consumer<Collection<String>> told) {
+    removed = told;
+  }
+
+  public BuiltInUsers users() {
+    if (users == null) {
+      throw new IllegalStateException("The sources are asked for users before the state is open");
+    }
+    return users;
+  }
+
+  /// Whether a listener has any sources.
+  public boolean areConfigured(String listener) {
+    return authentication.sourcesOf(listener).stream().anyMatch(AuthenticationSource::isConfigured);
+  }
+
+  /// Open sources that are not used yet.
+  public final class Prepared {
+    private final @Nullable Opened next;
+
+    private Prepared(@Nullable Opened next) {
+      this.next = next;
+    }
+
+    public void use() {
+      if (next == null) {
+        return;
+      }
+      Set<String> before = new HashSet<>();
+      opened.files.values().forEach(file -> before.addAll(file.names()));
+      List<AutoCloseable> replaced = opened.closeables;
+      opened = next;
+      AuthenticationSources.this.use();
+      removed.accept(before);
+      retire(replaced);
+    }
+
+    public void discard() {
+      if (next != null) {
+        Closeables.closeAll(next.closeables);
+      }
+    }
+  }
+
+  /// @throws IOException with the file that causes the problem. Then nothing has changed
+  public Prepared prepare(Configuration configuration) throws IOException {
+    Wanted wanted = Wanted.of(configuration);
+    return new Prepared(wanted.equals(opened.wanted) ? null : Opened.of(wanted, opener));
+  }
+
+  private void retire(List<AutoCloseable> old) {
+    retiring.removeIf(thread -> !thread.isAlive());
+    if (old.isEmpty()) {
+      return;
+    }
+    retiring.add(
+        Threads.light()
+            .name("relais-retiring-sources")
+            .start(
+                () -> {
+                  try {
+                    Thread.sleep(UNTIL_CLOSED);
+                  } catch (InterruptedException e) {
+                    LOG.debug(
+                        "Closing the previous sources immediately, because the node is stopping");
+                  }
+                  Closeables.closeAll(old);
+                }));
+  }
+
+  @Override
+  public void close() {
+    retiring.forEach(Thread::interrupt);
+    Closeables.closeAll(opened.closeables);
+  }
+}

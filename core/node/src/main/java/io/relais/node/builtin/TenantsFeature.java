@@ -1,0 +1,169 @@
+package io.relais.node.builtin;
+
+import io.relais.api.Items;
+import io.relais.api.Role;
+import io.relais.api.TenantStatus;
+import io.relais.broker.AccessControl;
+import io.relais.broker.control.AccessRules;
+import io.relais.broker.tenant.Tenancy;
+import io.relais.broker.tenant.Tenant;
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.cluster.Store;
+import io.relais.node.context.FeatureContext;
+import io.relais.node.feature.Feature;
+import io.relais.node.feature.LimitCount;
+import io.relais.node.feature.Meters;
+import io.relais.node.settings.ChangedDefaults;
+import io.relais.node.settings.TenancySettings;
+import io.relais.node.tenant.TenantMembers;
+import io.relais.rest.Call;
+import io.relais.rest.Pages;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.LimitsConfiguration;
+import io.relais.server.config.QueueFull;
+import io.relais.storage.ClusterFormats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Puts the section `tenants` in force, and shows what each tenant uses.
+public final class TenantsFeature implements Feature {
+  private static final Logger LOG = LoggerFactory.getLogger(TenantsFeature.class);
+  private static final String REFUSES =
+      "the tenant has reached this limit, so Relais refuses its requests";
+
+  private final AccessControl access;
+  private final Store store;
+  private final TenantMembers members;
+
+  public TenantsFeature(FeatureContext context, TenantMembers members, AccessRules rules) {
+    access = context.broker().access();
+    store = context.broker().store();
+    this.members = members;
+    members.record(context.configuration());
+    await(follow(context.configuration()));
+    int former = members.former(context.configuration()).size();
+    if (former > 0) {
+      LOG.warn(
+          "Users, groups and listeners locked out because they lost their tenant: {}. 'relais ctl tenants former' lists them",
+          former);
+    }
+    context.broker().documentChanges().follow(TenantMembers.COLLECTION, access::recheckTenants);
+    context.routes(
+        operations ->
+            operations
+                .get("/api/v1/tenants", Role.VIEWER, "List the tenants and their resource usage")
+                .givesPageOf(TenantStatus.class)
+                .handler(this::list));
+    context.routes(new FormerMemberCalls(members, context.running(), context.api().audit())::addTo);
+    context.alarms(
+        TenantAlarms.KINDS, new TenantAlarms(access, rules, context.running())::troubles);
+    context.metrics(meters -> access.tenancy().all().forEach(one -> measure(one, meters)));
+    context.limits(this::limits);
+  }
+
+  /// Waits as long as the store needs, but unlike `join`, ends if the start is interrupted.
+  private static void await(CompletableFuture<?> counted) {
+    try {
+      counted.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("The node was stopped during its start", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("The usage of the tenants could not be counted", e);
+    }
+  }
+
+  private CompletableFuture<?> follow(Configuration configuration) {
+    LimitsConfiguration limits = configuration.limits();
+    boolean evicts =
+        limits.queueFull() == QueueFull.DROP_OLDEST
+            && ChangedDefaults.TENANT_EVICTION.resolve(limits.tenantEviction(), store)
+            && store.format() >= ClusterFormats.FIFTH;
+    Tenancy.Settings wanted = TenancySettings.of(configuration, evicts, members);
+    return wanted.equals(access.tenancy().settings())
+        ? CompletableFuture.completedFuture(true)
+        : access.setTenancy(wanted);
+  }
+
+  @Override
+  public Runnable reconfigure(Configuration next) {
+    return () -> {
+      var unused = follow(next);
+    };
+  }
+
+  private Items<TenantStatus> list(Call call) {
+    NavigableMap<String, TenantStatus> all = new TreeMap<>();
+    for (Tenant one : access.tenancy().all()) {
+      TenantSettings keys = one.settings();
+      all.put(
+          keys.name(),
+          new TenantStatus(
+              keys.name(),
+              keys.mount().prefix(),
+              one.connections(),
+              keys.connections(),
+              one.stored().sessions(),
+              keys.sessions(),
+              one.stored().bytes(),
+              keys.storedBytes(),
+              one.stored().queues(),
+              keys.queues()));
+    }
+    return Pages.of(all.navigableKeySet(), call, all::get);
+  }
+
+  private static void measure(Tenant tenant, Meters all) {
+    Meters meters = all.of("tenant", tenant.settings().name());
+    meters.gauge("connections", "Clients of a tenant on this node", tenant.connectionsHere());
+    meters.gauge(
+        "sessions", "Persistent sessions of a tenant, on all nodes", tenant.stored().sessions());
+    meters.gauge(
+        "stored.bytes",
+        "Size of a tenant's stored messages, on all nodes",
+        tenant.stored().bytes());
+    meters.counter(
+        "messages.received",
+        "Messages from the clients of a tenant",
+        tenant.count(Tenant.Count.RECEIVED));
+    meters.counter(
+        "messages.sent", "Messages to the clients of a tenant", tenant.count(Tenant.Count.SENT));
+    meters.counter(
+        "received.bytes",
+        "Payload bytes received from a tenant's clients",
+        tenant.count(Tenant.Count.RECEIVED_BYTES));
+    meters.counter(
+        "sent.bytes",
+        "Payload bytes sent to a tenant's clients",
+        tenant.count(Tenant.Count.SENT_BYTES));
+  }
+
+  private List<LimitCount> limits() {
+    List<LimitCount> all = new ArrayList<>();
+    for (Tenant one : access.tenancy().all()) {
+      String key = "tenants." + one.settings().name() + ".";
+      all.add(
+          new LimitCount(
+              key + "connections", one.count(Tenant.Count.REFUSED_CONNECTIONS), REFUSES));
+      all.add(new LimitCount(key + "sessions", one.count(Tenant.Count.REFUSED_SESSIONS), REFUSES));
+      all.add(new LimitCount(key + "queues", one.count(Tenant.Count.REFUSED_QUEUES), REFUSES));
+      long evicted = one.count(Tenant.Count.EVICTED_MESSAGES);
+      long refused = one.count(Tenant.Count.REFUSED_MESSAGES);
+      all.add(
+          new LimitCount(
+              key + "stored-bytes",
+              evicted + refused,
+              evicted == 0
+                  ? REFUSES
+                  : "the tenant is at this limit; Relais has dropped %d messages of its offline sessions, and refused %d"
+                      .formatted(evicted, refused)));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,89 @@
+package io.relais.node.configuration;
+
+import io.relais.broker.AccessControl;
+import io.relais.broker.access.Rule;
+import io.relais.broker.control.AccessRules;
+import io.relais.broker.tenant.Tenant;
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.feature.Feature;
+import io.relais.node.feature.Features;
+import io.relais.node.settings.Settings;
+import io.relais.node.settings.TenancySettings;
+import io.relais.node.tenant.MissingListeners;
+import io.relais.node.tenant.MountHandover;
+import io.relais.node.tenant.TenantMembers;
+import io.relais.node.tenant.UnprefixedRules;
+import io.relais.runtime.problem.ApiException;
+import io.relais.server.config.Configuration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Checks what a valid change would do to stored data and to the members of tenants.
+public record ChangeReview(
+    RunningConfiguration running,
+    TenantMembers members,
+    AccessRules rules,
+    Features features,
+    AccessControl access) {
+  private static final int WARNINGS_MAX = 100;
+
+  /// @throws ApiException if known users would lose their tenant, unless that is allowed, or if a
+  ///   tenant would get the data of another
+  TenantMembers.Plan review(Configuration next, boolean allowsOrphans) {
+    return review(next, Map.of(), null, allowsOrphans);
+  }
+
+  /// The same for a change that also has users and access rules.
+  ///
+  /// @param changedUsers see [TenantMembers#plan]
+  /// @param changedRules null: the rules of the store stay
+  TenantMembers.Plan review(
+      Configuration next,
+      Map<String, @Nullable List<String>> changedUsers,
+      @Nullable List<Rule> changedRules,
+      boolean allowsOrphans) {
+    Configuration current = running.configuration();
+    TenantMembers.Plan plan = members.plan(current, next, changedUsers, allowsOrphans);
+    List<TenantSettings> withData =
+        access.tenancy().all().stream().filter(Tenant::hasData).map(Tenant::settings).toList();
+    MountHandover.check(withData, TenancySettings.tenants(next, false));
+    List<String> warnings = new ArrayList<>(DataWarnings.of(current, next, withData));
+    features
+        .all(Feature.class)
+        .forEach(feature -> warnings.addAll(feature.dataWarnings(current, next)));
+    warnings.addAll(plan.warnings());
+
+    List<Rule> currentRules = rules.asWritten().rules();
+    List<Rule> configured = Settings.rules(next).rules();
+    List<Rule> nextRules =
+        changedRules != null ? changedRules : configured.isEmpty() ? currentRules : configured;
+    List<String> aboutRules = new ArrayList<>(ruleWarnings(nextRules, next));
+    aboutRules.removeAll(ruleWarnings(currentRules, current));
+    warnings.addAll(0, aboutRules);
+
+    int more = warnings.size() - WARNINGS_MAX;
+    if (more > 0) {
+      warnings.subList(WARNINGS_MAX, warnings.size()).clear();
+      warnings.add(more + " more warnings are not shown");
+    }
+    return new TenantMembers.Plan(plan.records(), warnings);
+  }
+
+  /// What looks wrong about the running configuration.
+  List<String> currentWarnings() {
+    List<String> warnings = new ArrayList<>(running.warnings());
+    warnings.addAll(ruleWarnings(rules.asWritten().rules(), running.configuration()));
+    return warnings;
+  }
+
+  private static List<String> ruleWarnings(List<Rule> rules, Configuration configuration) {
+    List<String> warnings = new ArrayList<>(MissingListeners.warnings(rules, configuration));
+    if (!configuration.tenants().isEmpty()) {
+      warnings.addAll(
+          UnprefixedRules.warnings(rules, TenancySettings.tenants(configuration, false)).values());
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,73 @@
+package io.relais.node.configuration;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.settings.TenancySettings;
+import io.relais.protocol.Mount;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.QueueConfiguration;
+import io.relais.server.config.StreamConfiguration;
+import io.relais.spi.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Says which stored data a change of the configuration deletes, or leaves without its clients.
+/// Relais knows entries only by name, so a renamed entry counts as removed. Features add their own
+/// `Feature.dataWarnings`.
+///
+/// Owner: one comparison.
+final class DataWarnings {
+  private final Configuration to;
+  private final List<String> warnings = new ArrayList<>();
+
+  private DataWarnings(Configuration to) {
+    this.to = to;
+  }
+
+  /// @param tenantsWithData those of `from` that have sessions, queues or stored messages
+  static List<String> of(
+      Configuration from, Configuration to, List<TenantSettings> tenantsWithData) {
+    var comparison = new DataWarnings(to);
+    from.streams().forEach(comparison::compareStream);
+    from.queues().forEach(comparison::compareQueue);
+    comparison.compareTenants(tenantsWithData);
+    return comparison.warnings;
+  }
+
+  private void compareStream(String name, StreamConfiguration before) {
+    StreamConfiguration after = to.streams().get(name);
+    if (after == null) {
+      warnings.add("Removing or renaming the stream %s deletes its messages".formatted(name));
+    } else if (after.retention().compareTo(before.retention()) < 0) {
+      warnings.add(
+          "The shorter retention of the stream %s deletes its messages older than %s"
+              .formatted(name, Units.duration(after.retention())));
+    }
+  }
+
+  private void compareQueue(String name, QueueConfiguration before) {
+    QueueConfiguration after = to.queues().get(name);
+    if (after == null || !after.filter().equals(before.filter())) {
+      warnings.add(
+          ("The queue %1$s with the filter %2$s keeps its messages and collects more, until you run"
+                  + " 'relais ctl queues delete %1$s'")
+              .formatted(name, before.filter()));
+    }
+  }
+
+  private void compareTenants(List<TenantSettings> tenantsWithData) {
+    Set<Mount> kept =
+        TenancySettings.tenants(to, false).stream().map(TenantSettings::mount).collect(toSet());
+    for (TenantSettings tenant : tenantsWithData) {
+      if (!kept.contains(tenant.mount())) {
+        warnings.add(
+            ("The sessions, queues and retained messages of the tenant %1$s stay under %2$s, and"
+                    + " the next tenant with that mount point gets them. To keep them in a renamed"
+                    + " tenant, give it mount-point: %2$s")
+                .formatted(tenant.name(), tenant.mount().prefix()));
+      }
+    }
+  }
+}

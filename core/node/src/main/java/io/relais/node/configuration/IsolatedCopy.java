@@ -1,0 +1,26 @@
+package io.relais.node.configuration;
+
+import io.relais.broker.access.Rule;
+import io.relais.cluster.Store;
+import io.relais.node.tenant.MissingListeners;
+import io.relais.node.tenant.TenantMembers;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.RecordedTenants;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/// The restrictions for a node that runs an isolated copy of a backup. Such a node may lack the
+/// tenants and listeners that the stored users and access rules refer to.
+///
+/// @param isIsolated false for a normal node, which has no such restrictions
+public record IsolatedCopy(boolean isIsolated, Store store) {
+  /// How the node tightens the access rules while it has this configuration.
+  public UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
+    return written ->
+        isIsolated ? MissingListeners.restrict(written, configuration, recordedTenants()) : written;
+  }
+
+  public RecordedTenants recordedTenants() {
+    return isIsolated ? TenantMembers.recordedIn(store.documents()) : RecordedTenants.NONE;
+  }
+}

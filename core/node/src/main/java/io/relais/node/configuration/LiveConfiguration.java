@@ -1,0 +1,555 @@
+package io.relais.node.configuration;
+
+import io.relais.api.ConfigurationChange;
+import io.relais.api.ConfigurationKey;
+import io.relais.api.ConfigurationRevision;
+import io.relais.api.Problem.FieldError;
+import io.relais.broker.Broker;
+import io.relais.broker.control.AccessRules;
+import io.relais.broker.control.Revisions;
+import io.relais.broker.control.RewriteRules;
+import io.relais.cluster.Store;
+import io.relais.node.authentication.AuthenticationSources;
+import io.relais.node.feature.Features;
+import io.relais.node.listener.Listeners;
+import io.relais.node.secrets.Keyring;
+import io.relais.node.settings.ChangedDefaults;
+import io.relais.node.settings.QueuesAndStreams;
+import io.relais.node.settings.Settings;
+import io.relais.node.settings.TenancySettings;
+import io.relais.node.store.Stores;
+import io.relais.node.tenant.TenantMembers;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.ConfigurationSchema;
+import io.relais.server.config.Effect;
+import io.relais.server.config.InvalidConfiguration;
+import io.relais.server.config.KnownKey;
+import io.relais.server.config.LimitsConfiguration;
+import io.relais.server.config.Loaded;
+import io.relais.server.config.LogConfiguration;
+import io.relais.server.config.Origin;
+import io.relais.server.config.Setting;
+import io.relais.server.config.SettingSecrets;
+import io.relais.server.config.Spelling;
+import io.relais.server.config.StoreKind;
+import io.relais.server.config.StoreLimitKeys;
+import io.relais.server.config.Stored;
+import io.relais.spi.SetBy;
+import io.relais.storage.Command;
+import io.relais.storage.StoreLimits;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+
+/// The current configuration, and how it changes without a restart.
+///
+/// Owner: its lock. `wanted` is the newest configuration. Keys that need a restart still have their
+/// value from `start`.
+public final class LiveConfiguration implements RunningConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveConfiguration.class);
+  private static final String RULES = "authorization.rules";
+  private static final String REWRITE = "rewrite";
+  private static final String NONE = "(none)";
+
+  /// A variable may override these, and the API can still set the rest of the tenant.
+  private static final Pattern TENANT_LIMIT =
+      Pattern.compile("tenants\\.[^.]+\\.(connections|sessions|queues|stored-bytes|rates\\..+)");
+
+  public static final String CONFIG_REJECTED_WARNING =
+      "Revision {} of the cluster-wide configuration cannot be applied to this node and has no effect here: {}";
+
+  /// The parts of the node that a change of the configuration affects.
+  ///
+  /// @param memoryBytes how much of the heap the node may use
+  /// @param onLog receives the `log` section when it has changed
+  public record Parts(
+      Broker broker,
+      Listeners listeners,
+      AuthenticationSources sources,
+      Keyring keyring,
+      TenantMembers tenantMembers,
+      AccessRules rules,
+      RewriteRules rewrites,
+      Features features,
+      IsolatedCopy isolatedCopy,
+      long memoryBytes,
+      Consumer<LogConfiguration> onLog) {}
+
+  private final Loaded start;
+  private final ConfigurationSchema schema;
+  private final Keyring keyring;
+  private final Parts parts;
+  private final Broker broker;
+  private final Listeners listeners;
+  private final AuthenticationSources sources;
+  private Loaded wanted;
+  private Stored stored;
+  private @Nullable String rejectionReason;
+
+  /// @param stored the values that the API had set when the node started
+  /// @param rejectionReason why the node has started without these values, or null if it uses them
+  public LiveConfiguration(
+      Loaded start, Stored stored, @Nullable String rejectionReason, Parts parts) {
+    this.start = start;
+    this.schema = start.schema();
+    this.wanted = start;
+    this.stored = stored;
+    this.rejectionReason = rejectionReason;
+    this.parts = parts;
+    this.keyring = parts.keyring();
+    this.broker = parts.broker();
+    this.listeners = parts.listeners();
+    this.sources = parts.sources();
+  }
+
+  // ---- current values
+
+  @Override
+  public synchronized Configuration configuration() {
+    return wanted.configuration();
+  }
+
+  @Override
+  public synchronized List<String> warnings() {
+    return wanted.warnings();
+  }
+
+  @Override
+  public synchronized @Nullable String rejectionReason() {
+    return rejectionReason;
+  }
+
+  @Override
+  public synchronized @Nullable String unappliedLimits() {
+    Map<String, String> held = heldLimits();
+    Map<String, Setting> own = held.isEmpty() ? Map.of() : byKey(wanted);
+    List<String> all = new ArrayList<>();
+    held.forEach(
+        (key, value) ->
+            all.add(
+                "%s is %s in the cluster, but %s on this node"
+                    .formatted(key, value, value(own.get(key), false))));
+    return all.isEmpty() ? null : String.join(", ", all);
+  }
+
+  /// The limits that hold in the cluster in place of those of this node.
+  private Map<String, String> heldLimits() {
+    Store store = broker.administration().store();
+    return store.isShared()
+        ? StoreLimitKeys.differing(store.limits(), storeLimits(wanted.configuration().limits()))
+        : Map.of();
+  }
+
+  @Override
+  public synchronized List<ConfigurationKey> keys(boolean whole) {
+    Map<String, Setting> before = effective(start);
+    Map<String, Setting> now = effective(wanted);
+    heldLimits()
+        .forEach(
+            (key, value) ->
+                now.computeIfPresent(key, (unused, own) -> new Setting(key, value, own.origin())));
+    Set<String> names = new LinkedHashSet<>(now.keySet());
+    names.addAll(before.keySet());
+    List<ConfigurationKey> keys = new ArrayList<>();
+    for (String name : names) {
+      KnownKey known = known(name, now.containsKey(name) ? now : before);
+      Setting next = now.get(name);
+      boolean waits = known.effect() == Effect.RESTART;
+      Setting shown = waits ? before.get(name) : next;
+      if (shown == null && next == null) {
+        continue; // an entry of a list that is shorter now
+      }
+      keys.add(told(known, shown, waits ? next : shown, whole));
+    }
+    return keys;
+  }
+
+  private ConfigurationKey told(
+      KnownKey known, @Nullable Setting shown, @Nullable Setting next, boolean whole) {
+    Setting from = next == null ? Objects.requireNonNull(shown) : next;
+    String problem = schema.problemWithSetting(known.key());
+    if (problem == null && isShared()) {
+      problem = schema.problemWithSharing(known.key());
+    }
+    String elsewhere = problem == null ? setElsewhere(known.key()) : null;
+    if (elsewhere != null) {
+      problem = "is set in " + elsewhere + ", which takes precedence";
+    }
+    String value = value(shown, whole);
+    String after = value(next, whole);
+    Origin origin = from.origin();
+    Origin.InFile place = origin instanceof Origin.InFile inFile ? inFile : null;
+    return new ConfigurationKey(
+        known.key(),
+        value,
+        Objects.equals(value, after) ? null : Objects.requireNonNullElse(after, NONE),
+        switch (origin) {
+          case Origin.Standard unused -> "default";
+          case Origin.InFile unused -> "file";
+          case Origin.Api unused -> "api";
+          case Origin.Environment unused -> "environment";
+          case Origin.Option unused -> "option";
+        },
+        where(origin),
+        place == null ? null : place.file(),
+        place == null ? null : (Integer) place.line(),
+        known.list(),
+        known.type(),
+        known.unit(),
+        known.standard(),
+        known.effect().word(),
+        Spelling.kebab(known.setBy()),
+        problem == null,
+        problem,
+        known.secret(),
+        known.meaning());
+  }
+
+  private static @Nullable String where(Origin origin) {
+    return switch (origin) {
+      case Origin.Standard unused -> null;
+      case Origin.Environment environment -> environment.name();
+      case Origin.InFile unused -> origin.toString();
+      case Origin.Api unused -> origin.toString();
+      case Origin.Option unused -> origin.toString();
+    };
+  }
+
+  private static @Nullable String value(@Nullable Setting setting, boolean whole) {
+    if (setting == null || setting.value().equals(NONE)) {
+      return null;
+    }
+    return whole && setting.origin() instanceof Origin.Api ? setting.written() : setting.value();
+  }
+
+  private static @Nullable String written(@Nullable Setting setting) {
+    return setting == null || setting.value().equals(NONE) ? null : setting.written();
+  }
+
+  private KnownKey known(String key, Map<String, Setting> settings) {
+    return schema
+        .key(key, type -> written(settings.get(type)))
+        .orElseThrow(() -> new IllegalStateException("A setting is no key: " + key));
+  }
+
+  /// The settings by key, with the defaults of this installation.
+  private Map<String, Setting> effective(Loaded loaded) {
+    Store store = broker.administration().store();
+    Map<String, Setting> settings = byKey(loaded);
+    settings.replaceAll((unused, setting) -> ChangedDefaults.resolve(setting, loaded, store));
+    return settings;
+  }
+
+  private static Map<String, Setting> byKey(Loaded loaded) {
+    Map<String, Setting> byKey = new LinkedHashMap<>();
+    loaded.settings().forEach(setting -> byKey.put(setting.key(), setting));
+    return byKey;
+  }
+
+  @Override
+  public @Nullable String problemWithSetting(String key, JsonNode value) {
+    String problem = schema.problemWithSetting(key, value);
+    return problem == null && isShared() ? schema.problemWithSharing(key) : problem;
+  }
+
+  private boolean isShared() {
+    return broker.administration().store().isShared();
+  }
+
+  @Override
+  public boolean isForScopes(String key) {
+    return schema.key(key).map(KnownKey::setBy).orElse(SetBy.FILE) == SetBy.SCOPE;
+  }
+
+  @Override
+  public JsonNode shown(String key, JsonNode value) {
+    return schema.shown(key, value);
+  }
+
+  @Override
+  public synchronized @Nullable String setElsewhere(String key) {
+    return origin(wanted, key)
+        .filter(origin -> !(origin instanceof Origin.Api))
+        .map(Origin::toString)
+        .orElse(null);
+  }
+
+  @Override
+  public synchronized boolean isSet(String key) {
+    return origin(wanted, key).isPresent();
+  }
+
+  /// Where a key or one of its subkeys was set, or empty.
+  private static Optional<Origin> origin(Loaded loaded, String key) {
+    String prefix = key + ".";
+    return loaded.settings().stream()
+        .filter(one -> !(one.origin() instanceof Origin.Standard))
+        .filter(one -> one.key().equals(key) || one.key().startsWith(prefix))
+        .filter(
+            one ->
+                one.origin() instanceof Origin.InFile || !TENANT_LIMIT.matcher(one.key()).matches())
+        .map(Setting::origin)
+        .findFirst();
+  }
+
+  /// Where the rules are set in the file or in a source that overrides it; null: nowhere, so the
+  /// API may set them.
+  public static @Nullable String rulesOrigin(Loaded loaded) {
+    return origin(loaded, RULES).map(Origin::toString).orElse(null);
+  }
+
+  /// The same for rules that rewrite topics.
+  public static @Nullable String rewriteOrigin(Loaded loaded) {
+    return origin(loaded, REWRITE).map(Origin::toString).orElse(null);
+  }
+
+  // ---- changes
+
+  @Override
+  public synchronized Plan plan(long revision, Map<String, JsonNode> values)
+      throws ConfigRejectedException {
+    Plan plan = plan(wanted, stored(schema, isShared(), revision, values), () -> {});
+    Store store = broker.administration().store();
+    if (store.isShared()) {
+      // Not the plan's changes: a value that equals the default changes nothing, but is stored.
+      Map<String, JsonNode> before = stored(schema, store, keyring).values();
+      for (Map.Entry<String, JsonNode> one : values.entrySet()) {
+        if (!one.getValue().equals(before.get(one.getKey()))) {
+          String key = schema.newKeyIn(one.getKey(), one.getValue(), store.format()).orElse(null);
+          if (key != null) {
+            throw new ConfigRejectedException(
+                List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
+          }
+        }
+      }
+    }
+    return plan;
+  }
+
+  /// The values that the API has set.
+  public static Stored stored(ConfigurationSchema schema, Store store, Keyring keyring) {
+    ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
+    return newest == null || newest.values() == null
+        ? Stored.NONE
+        : stored(
+            schema,
+            store.isShared(),
+            newest.number(),
+            new SettingSecrets(schema)
+                .replace(
+                    newest.values(),
+                    (unused, value) -> keyring.decrypt(value, store.documents()::all)));
+  }
+
+  /// The keys that the API has set, and that are not among the stored values.
+  public static List<String> leftOut(Stored stored, Store store) {
+    ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
+    Set<String> holding = stored.values().keySet();
+    return newest == null || newest.values() == null
+        ? List.of()
+        : newest.values().keySet().stream().filter(key -> !holding.contains(key)).sorted().toList();
+  }
+
+  /// A cluster ignores values for a single machine, which a node may have from before it joined.
+  private static Stored stored(
+      ConfigurationSchema schema, boolean isShared, long revision, Map<String, JsonNode> values) {
+    Map<String, JsonNode> holding = new HashMap<>(new SettingSecrets(schema).usable(values));
+    if (isShared) {
+      holding.keySet().removeIf(key -> schema.problemWithSharing(key) != null);
+    }
+    return new Stored(revision, holding);
+  }
+
+  @Override
+  public synchronized Plan reload() throws ConfigRejectedException {
+    Loaded fromFile;
+    try {
+      // At its next start, the node checks the file before it can read the API's values.
+      fromFile = start.again(Stored.NONE);
+    } catch (InvalidConfiguration e) {
+      throw new ConfigRejectedException(e);
+    }
+    return plan(
+        fromFile,
+        stored(schema, broker.administration().store(), keyring),
+        () -> parts.tenantMembers().record(configuration()));
+  }
+
+  /// Does not set the limits of the store: the node that made the change has done that for all.
+  @Override
+  public synchronized void follow() {
+    Stored next = stored(schema, broker.administration().store(), keyring);
+    if (next.equals(stored)) {
+      return;
+    }
+    try {
+      LOG.info("Revision {} of the configuration was made on another node", next.revision());
+      change(wanted, wanted.withStored(next, parts.isolatedCopy().recordedTenants()), next);
+      parts.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
+    } catch (IOException | InvalidConfiguration e) {
+      LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
+      rejectionReason = e.getMessage();
+    }
+  }
+
+  /// @param sources has the contents of the file
+  private Plan plan(Loaded sources, Stored next, Runnable afterChange)
+      throws ConfigRejectedException {
+    Loaded loaded;
+    try {
+      loaded = sources.withStored(next, parts.isolatedCopy().recordedTenants());
+    } catch (InvalidConfiguration e) {
+      throw new ConfigRejectedException(e);
+    }
+    Loaded base = wanted;
+    List<ConfigurationChange> changes = changes(base, loaded);
+    return new Plan() {
+      @Override
+      public Configuration configuration() {
+        return loaded.configuration();
+      }
+
+      @Override
+      public List<ConfigurationChange> changes() {
+        return changes;
+      }
+
+      @Override
+      public void apply() throws IOException {
+        change(base, loaded, next);
+        changeLimits(base.configuration().limits(), loaded.configuration().limits());
+        afterChange.run();
+      }
+    };
+  }
+
+  private List<ConfigurationChange> changes(Loaded from, Loaded to) {
+    Map<String, Setting> before = effective(from);
+    Map<String, Setting> after = effective(to);
+    Set<String> names = new LinkedHashSet<>(after.keySet());
+    names.addAll(before.keySet());
+    List<ConfigurationChange> changes = new ArrayList<>();
+    for (String name : names) {
+      Setting was = before.get(name);
+      Setting becomes = after.get(name);
+      if (!Objects.equals(written(was), written(becomes))) {
+        changes.add(
+            new ConfigurationChange(
+                name,
+                value(was, false),
+                value(becomes, false),
+                known(name, becomes == null ? before : after).effect().word()));
+      }
+    }
+    return List.copyOf(changes);
+  }
+
+  private synchronized void change(Loaded base, Loaded next, Stored nextStored) throws IOException {
+    if (wanted != base) {
+      throw new IOException("somebody else changed the configuration at the same time; try again");
+    }
+    // A new listener must not accept clients before it has its tenant, or on an isolated copy, the
+    // deny rules of the listener that it replaces.
+    boolean holds =
+        !broker.holdsClients()
+            && (parts.isolatedCopy().isIsolated()
+                || !TenancySettings.areSame(next.configuration(), base.configuration()));
+    if (holds) {
+      broker.holdClients(true);
+    }
+    try {
+      putInForce(base, next, nextStored);
+    } finally {
+      if (holds) {
+        broker.holdClients(false);
+      }
+    }
+  }
+
+  private void putInForce(Loaded base, Loaded next, Stored nextStored) throws IOException {
+    Configuration from = base.configuration();
+    Configuration to = next.configuration();
+    Runnable changeFeatures = parts.features().reconfigure(to);
+    AuthenticationSources.Prepared prepared = sources.prepare(to);
+    try {
+      listeners.follow(to, start.configuration());
+    } catch (IOException | RuntimeException e) {
+      prepared.discard();
+      throw e;
+    }
+    // From here on, nothing can fail.
+    prepared.use();
+    broker.change(Settings.broker(next, broker.administration().store()));
+    Stores.setSyncInterval(broker.administration().store(), to);
+    QueuesAndStreams.follow(to, broker.administration());
+    parts
+        .rules()
+        .change(Settings.rules(to), rulesOrigin(next), parts.isolatedCopy().ruleRestriction(to));
+    parts.rewrites().change(Settings.rewrites(to), rewriteOrigin(next));
+    changeFeatures.run();
+    if (!from.metrics().slowSubscribers().equals(to.metrics().slowSubscribers())) {
+      broker.administration().measurements().setSlowLimits(Settings.slow(to));
+    }
+    if (!from.log().equals(to.log())) {
+      parts.onLog().accept(to.log());
+    }
+    broker.administration().store().wantLimits(storeLimits(to.limits()));
+    wanted = next;
+    stored = nextStored;
+    rejectionReason = null;
+    next.warnings().stream()
+        .filter(warning -> !base.warnings().contains(warning))
+        .forEach(LOG::warn);
+    tell(changes(base, next));
+  }
+
+  private StoreLimits storeLimits(LimitsConfiguration limits) {
+    return Settings.storeLimits(
+        limits, start.configuration().store() == StoreKind.DISK, parts.memoryBytes());
+  }
+
+  private void changeLimits(LimitsConfiguration from, LimitsConfiguration to) {
+    StoreLimits limits = storeLimits(to);
+    StoreLimits before = storeLimits(from);
+    if (!limits.equals(before)) {
+      Store store = broker.administration().store();
+      // In a cluster, the other limits of this node may not hold.
+      StoreLimits next = store.isShared() ? store.limits().withChanges(before, limits) : limits;
+      var unused = broker.administration().submit(new Command.SetLimits(next));
+    }
+  }
+
+  /// Logs a line for each key, and one for each list.
+  private void tell(List<ConfigurationChange> changes) {
+    Set<String> lists = new LinkedHashSet<>();
+    for (ConfigurationChange change : changes) {
+      String list = known(change.key(), Map.of()).list();
+      String restart =
+          change.effect().equals(Effect.RESTART.word()) ? "; this needs a restart" : "";
+      if (list != null) {
+        lists.add(list + " changed" + restart);
+        continue;
+      }
+      LOG.info(
+          "Configuration: {} changed to {} from {}{}",
+          change.key(),
+          Objects.requireNonNullElse(change.after(), "nothing"),
+          Objects.requireNonNullElse(change.before(), "nothing"),
+          restart);
+    }
+    lists.forEach(list -> LOG.info("Configuration: {}", list));
+  }
+}

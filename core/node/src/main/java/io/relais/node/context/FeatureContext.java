@@ -1,0 +1,167 @@
+package io.relais.node.context;
+
+import io.relais.broker.Administration;
+import io.relais.broker.Broker;
+import io.relais.broker.control.DocumentStore;
+import io.relais.node.FeatureFactory;
+import io.relais.node.configuration.RunningConfiguration;
+import io.relais.node.declared.Declarable;
+import io.relais.node.extension.RunningPlugins;
+import io.relais.node.feature.AlarmKind;
+import io.relais.node.feature.AlarmSource;
+import io.relais.node.feature.Feature;
+import io.relais.node.feature.Features;
+import io.relais.node.feature.LimitCount;
+import io.relais.node.feature.Meters;
+import io.relais.node.feature.Stage;
+import io.relais.node.feature.Taps;
+import io.relais.node.feature.Trouble;
+import io.relais.node.listener.ListenerStatus;
+import io.relais.node.secrets.Secrets;
+import io.relais.node.store.Backups;
+import io.relais.rest.Operations;
+import io.relais.runtime.Clock;
+import io.relais.server.config.Configuration;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What a [Feature] gets from its node. A feature passes single parts to its logic, so that the
+/// tests of that logic need no node.
+///
+/// Owner: any thread.
+public final class FeatureContext {
+  private final FeatureHost node;
+  private final Features features;
+  private final Map<Class<?>, Feature> byFactory = new HashMap<>(); // used only during startup
+
+  public FeatureContext(FeatureHost node, Features features) {
+    this.node = node;
+    this.features = features;
+  }
+
+  public Administration broker() {
+    return node.broker().administration();
+  }
+
+  /// For features that attach or move clients. Other features need only [#broker].
+  public Broker mqttBroker() {
+    return node.broker();
+  }
+
+  public ListenerStatus listeners() {
+    return node;
+  }
+
+  public RunningConfiguration running() {
+    return node.running();
+  }
+
+  public Configuration configuration() {
+    return running().configuration();
+  }
+
+  public Clock clock() {
+    return node.clock();
+  }
+
+  public DocumentStore documents() {
+    return DocumentStore.of(broker());
+  }
+
+  /// For documents with passwords, tokens or private keys.
+  public Secrets secrets() {
+    return node.secrets();
+  }
+
+  public Taps taps() {
+    return Taps.of(broker().messages());
+  }
+
+  public ApiParts api() {
+    return node.api();
+  }
+
+  public RunningPlugins plugins() {
+    return node.plugins();
+  }
+
+  public Backups backups() {
+    return node.backups();
+  }
+
+  /// The data directory, or null if the store is in memory.
+  public @Nullable Path data() {
+    return node.data();
+  }
+
+  /// How much of the heap the node may use.
+  public long memoryBytes() {
+    return node.memoryBytes();
+  }
+
+  /// Whether the node serves the dashboard and the REST API.
+  public boolean hasAdmin() {
+    return node.hasAdmin();
+  }
+
+  /// Whether features must not contact other systems. See `Isolation`.
+  public boolean isIsolated() {
+    return node.isIsolated();
+  }
+
+  public List<AlarmSource> registeredAlarms() {
+    return features.alarmSources();
+  }
+
+  public List<LimitCount> registeredLimits() {
+    return features.limits();
+  }
+
+  /// @param routes adds calls to the REST API, if the node serves it
+  public void routes(Consumer<Operations> routes) {
+    features.routes.add(routes);
+  }
+
+  /// @param troubles what should have an alarm now. It is asked every second, and must not wait
+  public void alarms(List<AlarmKind> kinds, Supplier<List<Trouble>> troubles) {
+    features.alarms.add(new AlarmSource(kinds, troubles));
+  }
+
+  /// @param metrics reports all current values when somebody reads them
+  public void metrics(Consumer<Meters> metrics) {
+    features.metrics.add(metrics);
+  }
+
+  /// @param counts is asked every second, and must not wait
+  public void limits(Supplier<List<LimitCount>> counts) {
+    features.limits.add(counts);
+  }
+
+  /// Lets `relais ctl apply` manage the documents of a feature.
+  public void declares(Declarable section) {
+    features.declarable.add(section);
+  }
+
+  public void on(Stage stage, Runnable action) {
+    features.on(stage, action);
+  }
+
+  /// Returns the feature of a factory, and starts it unless it is already running. A feature that
+  /// calls this method while it starts is closed before the feature that it requires.
+  public <F extends Feature> F require(FeatureFactory<F> factory) throws IOException {
+    @SuppressWarnings("unchecked") // a factory of the same class has created it
+    F feature = (F) byFactory.get(factory.getClass());
+    if (feature == null) {
+      feature = factory.start(this);
+      byFactory.put(factory.getClass(), feature);
+      features.add(feature);
+    }
+    return feature;
+  }
+}

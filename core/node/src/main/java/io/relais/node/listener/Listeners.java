@@ -1,0 +1,285 @@
+package io.relais.node.listener;
+
+import io.relais.api.Certificate;
+import io.relais.broker.AckLevel;
+import io.relais.broker.Broker;
+import io.relais.broker.OpenListener;
+import io.relais.broker.listener.Listener;
+import io.relais.broker.listener.ListenerSettings;
+import io.relais.broker.listener.Transport;
+import io.relais.broker.tenant.Tenancy;
+import io.relais.broker.tenant.TenantSettings;
+import io.relais.node.settings.Settings;
+import io.relais.runtime.Clock;
+import io.relais.runtime.Interval;
+import io.relais.runtime.Worker;
+import io.relais.server.config.ClusterConfiguration;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.HostPort;
+import io.relais.server.config.ListenerConfiguration;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The open listeners, which follow the configuration.
+///
+/// Owner: one thread at a time may change them, any thread may read them. Limits: those of the
+/// configuration.
+public final class Listeners {
+  private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  /// The configuration of one listener.
+  private record Wanted(
+      ListenerConfiguration listener, ListenerSettings settings, AckLevel ackLevel) {}
+
+  private record Open(Wanted as, OpenListener handle) {
+    ServingListener serving() {
+      return new ServingListener(
+          as.listener, handle.address(), handle.connections(), described(handle.chain()));
+    }
+  }
+
+  /// Only a node of a cluster starts it.
+  public final Worker readiness = Worker.platform("readiness", this::followReadiness);
+
+  /// A result of [#clientAddress], and what it depends on. Other nodes request it continually.
+  private record ClientAddress(List<Open> listeners, Tenancy tenancy, String address) {}
+
+  private final Interval errorLog;
+  private final Broker broker;
+  private final @Nullable SSLContext tls;
+  private volatile List<Open> open = List.of();
+  private volatile @Nullable ClientAddress clientAddress;
+
+  public Listeners(Broker broker, Clock clock, @Nullable SSLContext tls) {
+    this.tls = tls;
+    errorLog = new Interval(clock, Duration.ofMinutes(1));
+    this.broker = broker;
+  }
+
+  public List<ServingListener> serving() {
+    return open.stream().map(Open::serving).toList();
+  }
+
+  public List<OpenListener> handles() {
+    return open.stream().map(Open::handle).toList();
+  }
+
+  /// Opens or closes the ports of the listeners with `only-when-ready`. Any thread that may wait.
+  ///
+  /// @return when to call this again
+  public synchronized Duration followReadiness() {
+    boolean isReady = broker.administration().store().takesClients();
+    Duration pause = Worker.UNTIL_WOKEN;
+    for (Open one : open) {
+      try {
+        one.handle.setAccepting(isReady || !one.as.listener.onlyWhenReady());
+        pause = one.as.listener.onlyWhenReady() ? POLL_INTERVAL : pause;
+      } catch (IOException e) {
+        pause = POLL_INTERVAL;
+        if (errorLog.tryStart()) {
+          LOG.error("{}; the node keeps trying", e.getMessage());
+        }
+      }
+    }
+    return pause;
+  }
+
+  /// Where other nodes send their clients when they drain. Empty if there are only Unix sockets, or
+  /// if one address for all clients would lead some of them into another tenant.
+  public String clientAddress(String node, ClusterConfiguration cluster) {
+    List<Open> listeners = open;
+    Tenancy tenancy = broker.administration().access().tenancy();
+    ClientAddress known = clientAddress;
+    if (known == null || known.listeners != listeners || known.tenancy != tenancy) {
+      known = new ClientAddress(listeners, tenancy, findClientAddress(node, cluster));
+      clientAddress = known;
+    }
+    return known.address;
+  }
+
+  private String findClientAddress(String node, ClusterConfiguration cluster) {
+    if (cluster.clientAddress() != null) {
+      return cluster.clientAddress().toString();
+    }
+    List<ServingListener> all = new ArrayList<>(serving());
+    if (all.stream().map(this::tenantOf).distinct().count() > 1) {
+      return "";
+    }
+    all.sort(Comparator.comparing(one -> one.listener().isLocal()));
+    for (ServingListener one : all) {
+      if (one.address() instanceof InetSocketAddress at) {
+        String host =
+            at.getAddress().isAnyLocalAddress()
+                ? cluster.address(node).getHostString()
+                : one.listener().hostPort().host();
+        return new HostPort(host, at.getPort()).toString();
+      }
+    }
+    return "";
+  }
+
+  private Optional<TenantSettings> tenantOf(ServingListener serving) {
+    return broker.administration().access().tenancy().settings().tenants().stream()
+        .filter(tenant -> tenant.listeners().contains(serving.listener().name()))
+        .findFirst();
+  }
+
+  /// Opens, changes and closes listeners to match the configuration. A listener that stays the same
+  /// keeps its clients.
+  ///
+  /// @param admin the configuration with which the admin listener was opened
+  /// @throws IOException with the listener and the problem. Then nothing has changed
+  public void follow(Configuration configuration, Configuration admin) throws IOException {
+
+    List<Wanted> wanted = new ArrayList<>();
+    for (ListenerConfiguration one : configuration.listeners()) {
+      wanted.add(
+          new Wanted(
+              one,
+              Settings.listener(one, configuration, admin.admin(), tls),
+              Settings.ackLevel(one.acknowledge(configuration.mqtt()))));
+    }
+    List<Open> left = new ArrayList<>(open);
+    @Nullable Open[] next = new Open[wanted.size()];
+    for (boolean same : new boolean[] {true, false}) {
+      for (int i = 0; i < next.length; i++) {
+        if (next[i] == null) {
+          next[i] = takeFrom(left, wanted.get(i), same);
+        }
+      }
+    }
+    List<Open> made = new ArrayList<>();
+    List<Open> closed = new ArrayList<>();
+    try {
+      for (int i = 0; i < next.length; i++) {
+        if (next[i] == null && left.stream().noneMatch(inTheWayOf(wanted.get(i)))) {
+          next[i] = listen(wanted.get(i), made);
+        }
+      }
+      for (int i = 0; i < next.length; i++) {
+        if (next[i] == null) {
+          Listener.verify(wanted.get(i).settings); // before it disconnects anybody
+        }
+      }
+      for (Open old : left) {
+        broker.close(old.handle);
+        closed.add(old);
+      }
+      for (int i = 0; i < next.length; i++) {
+        if (next[i] == null) {
+          next[i] = listen(wanted.get(i), made);
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      made.forEach(one -> broker.close(one.handle));
+      bringBack(closed);
+      throw e;
+    }
+    List<Open> now = new ArrayList<>();
+    for (int i = 0; i < next.length; i++) {
+      Open one = next[i];
+      if (one != null) {
+        Wanted as = wanted.get(i);
+        if (!one.as.equals(as)) {
+          one.handle.change(as.settings, as.ackLevel);
+        }
+        now.add(new Open(as, one.handle));
+      }
+    }
+    open = List.copyOf(now);
+    readiness.wake();
+  }
+
+  /// @param same true: find a listener with equal settings; false: find one that can get the new
+  ///   settings while it stays open
+  private static @Nullable Open takeFrom(List<Open> left, Wanted wanted, boolean same) {
+    for (Open one : left) {
+      boolean fits =
+          same
+              ? one.as.settings.equals(wanted.settings) && one.as.ackLevel == wanted.ackLevel
+              : wanted.settings.needsNoOtherSocket(one.as.settings);
+      if (fits) {
+        left.remove(one);
+        return one;
+      }
+    }
+    return null;
+  }
+
+  private static java.util.function.Predicate<Open> inTheWayOf(Wanted wanted) {
+    return old -> {
+      boolean unix = wanted.settings.transport() == Transport.UNIX;
+      if (unix || old.as.settings.transport() == Transport.UNIX) {
+        return wanted.settings.bind().equals(old.as.settings.bind());
+      }
+      int port = wanted.listener.hostPort().port();
+      return port != 0 && port == old.as.listener.hostPort().port();
+    };
+  }
+
+  private Open listen(Wanted wanted, List<Open> made) throws IOException {
+    Open opened = new Open(wanted, broker.listen(wanted.settings, wanted.ackLevel));
+    made.add(opened);
+    return opened;
+  }
+
+  private void bringBack(List<Open> closed) {
+    List<Open> now = new ArrayList<>(open);
+    for (Open old : closed) {
+      int at = now.indexOf(old);
+      try {
+        now.set(at, new Open(old.as, broker.listen(old.as.settings, old.as.ackLevel)));
+      } catch (IOException e) {
+        now.remove(at);
+        LOG.error("After a failed change, a previous listener could not be opened again", e);
+      }
+    }
+    open = List.copyOf(now);
+  }
+
+  private static @Nullable Certificate described(List<X509Certificate> chain) {
+    if (chain.isEmpty()) {
+      return null;
+    }
+    X509Certificate own = chain.getFirst();
+    return new Certificate(
+        own.getSubjectX500Principal().toString(),
+        own.getIssuerX500Principal().toString(),
+        names(own),
+        Collections.min(chain.stream().map(one -> one.getNotAfter().toInstant()).toList()),
+        chain.stream()
+            .map(one -> one.getNotBefore().toInstant())
+            .filter(Instant.now()::isBefore)
+            .max(Comparator.naturalOrder())
+            .orElse(null));
+  }
+
+  private static List<String> names(X509Certificate of) {
+    try {
+      return Stream.ofNullable(of.getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .map(entry -> (Object) entry.get(1))
+          .filter(String.class::isInstance)
+          .map(String.class::cast)
+          .toList();
+    } catch (CertificateParsingException e) {
+      return List.of("unreadable: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.relais.node.settings;
+
+import io.relais.broker.Administration;
+import io.relais.broker.ReplayStreams;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.server.config.Configuration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies the keys `queues` and `streams`.
+public final class QueuesAndStreams {
+  private static final Logger LOG = LoggerFactory.getLogger(QueuesAndStreams.class);
+  private static final long ANSWER_SECONDS = 10;
+
+  private QueuesAndStreams() {}
+
+  /// Returns when the store keeps their messages, unless the cluster has no majority.
+  public static void follow(Configuration configuration, Administration broker) {
+    List<SubscriptionFilter> queues = new ArrayList<>();
+    configuration
+        .queues()
+        .forEach(
+            (name, one) ->
+                queues.add(
+                    new SubscriptionFilter(SubscriptionFilter.Kind.QUEUE, name, one.filter())));
+    List<ReplayStreams.Wanted> streams = new ArrayList<>();
+    configuration
+        .streams()
+        .forEach(
+            (name, one) ->
+                streams.add(new ReplayStreams.Wanted(name, one.filter(), one.retention())));
+    try {
+      CompletableFuture.allOf(
+              broker.queues().configure(queues),
+              broker.streams().configure(streams, configuration.limits().streamBytes()))
+          .get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    } catch (TimeoutException unused) {
+      LOG.warn("The queues and streams take effect when the store responds again");
+    } catch (ExecutionException e) {
+      LOG.error("A configured queue was not created", e.getCause());
+    } catch (InterruptedException unused) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

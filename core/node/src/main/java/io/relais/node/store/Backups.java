@@ -1,0 +1,108 @@
+package io.relais.node.store;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.api.Json;
+import io.relais.broker.Administration;
+import io.relais.broker.control.DocumentCollection;
+import io.relais.cluster.Store;
+import io.relais.node.feature.Features;
+import io.relais.node.feature.Meters;
+import io.relais.node.secrets.Secrets;
+import io.relais.runtime.Clock;
+import io.relais.runtime.problem.ApiException;
+import io.relais.storage.Backup;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.table.StoreFailure;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/// Writes backups of a running node.
+///
+/// Owner: any thread that may wait. Limits: one at a time.
+public final class Backups {
+  private static final String LAST = "last";
+
+  private final Administration broker;
+  private final @Nullable Path data;
+  private final Secrets secrets;
+  private final Features features;
+  private final Clock clock;
+  private final Semaphore one = new Semaphore(1);
+
+  /// @param data the data directory, or null if the store is in memory
+  public Backups(
+      Administration broker, @Nullable Path data, Secrets secrets, Features features, Clock clock) {
+    this.broker = broker;
+    this.data = data;
+    this.secrets = secrets;
+    this.features = features;
+    this.clock = clock;
+  }
+
+  /// @param passphrase encrypts the keys for secrets; null: the backup gets none
+  /// @throws ApiException before the first byte, if there can be no backup now
+  public void write(OutputStream to, boolean withHistory, @Nullable String passphrase)
+      throws IOException {
+    Store store = broker.store();
+    if (data == null || !store.isDurable()) {
+      throw ApiException.conflict("This node stores nothing on disk (store: memory)");
+    }
+    if (!one.tryAcquire()) {
+      throw ApiException.unavailable("Another backup is running; try again later");
+    }
+    try {
+      if (secrets.needsPurge()) {
+        store.purgeDocuments();
+      }
+      Backup.Lender history =
+          features.all(Backup.Lender.class).stream()
+              .filter(unused -> withHistory)
+              .findFirst()
+              .orElse(reader -> reader.read(List.of()));
+      Backup.write(
+          data.resolve(DataDirectory.BACKUP),
+          into -> checkpoint(store, into),
+          history,
+          () -> Json.MAPPER.writeValueAsBytes(secrets.forBackup(passphrase)),
+          to);
+      if (store.hasQuorum()) { // otherwise its data may be old
+        times().putLater(LAST, clock.instant().getEpochSecond());
+      }
+    } finally {
+      one.release();
+    }
+  }
+
+  private static void checkpoint(Store store, Path into) {
+    try {
+      store.checkpoint(into);
+    } catch (StoreFailure e) {
+      if (!e.isDamage()) {
+        throw e;
+      }
+      throw ApiException.conflict(
+          "The store is damaged, so this node cannot make a backup. %s. %s"
+              .formatted(
+                  e.getMessage(),
+                  store.isShared()
+                      ? "Take the backup from another node"
+                      : "Keep your earlier backups"));
+    }
+  }
+
+  private DocumentCollection<Long> times() {
+    return new DocumentCollection<>(broker, "backups", Long.class);
+  }
+
+  public void measure(Meters meters) {
+    meters.gauge(
+        "backup.last.timestamp.seconds",
+        "When any node last sent a complete backup; 0 means never",
+        requireNonNullElse(times().get(LAST), 0L));
+  }
+}

@@ -1,0 +1,175 @@
+package io.relais.node.store;
+
+import io.relais.cluster.ClusterNode;
+import io.relais.cluster.Store;
+import io.relais.cluster.log.Consensus;
+import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.ReplicatedLog;
+import io.relais.cluster.membership.ClusterSettings;
+import io.relais.cluster.startup.Engines;
+import io.relais.node.extension.Plugins;
+import io.relais.server.config.ClusterConfiguration;
+import io.relais.server.config.Configuration;
+import io.relais.server.config.DiscoveryConfiguration;
+import io.relais.server.config.HostPort;
+import io.relais.server.config.StoreKind;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.table.HeapTables;
+import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.TableEngine;
+import io.relais.storage.table.Tables;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens the configured store.
+public final class Stores {
+  private static final Logger LOG = LoggerFactory.getLogger(Stores.class);
+
+  /// If the leader is silent for this time, the other nodes elect a new one. Pauses of the garbage
+  /// collector are shorter.
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  private static final long START_BYTES = 8 << 20;
+
+  private Stores() {}
+
+  /// @param log a log that several nodes share, from a program that embeds the node
+  /// @param closedAfter gets what must be closed after the store
+  /// @throws IOException if the store cannot be opened. The message says why
+  public static Store open(
+      Configuration configuration,
+      Plugins plugins,
+      ReplicatedLog.@Nullable Source log,
+      List<AutoCloseable> closedAfter,
+      Consumer<Throwable> failed)
+      throws IOException {
+    Consensus consensus =
+        configuration.cluster() == null || configuration.usesIsolatedCopy()
+            ? null
+            : plugins.require(
+                Consensus.class, "A cluster needs io.relais:relais-raft on the class path");
+    DataDirectory directory =
+        configuration.store() == StoreKind.DISK
+            ? DataDirectory.open(
+                configuration.data(),
+                plugins.require(
+                    TableEngine.class,
+                    "A store on disk needs io.relais:relais-rocksdb on the class path"))
+            : null;
+    try {
+      Store store = open(configuration, directory, consensus, log, failed);
+      if (directory != null) {
+        closedAfter.add(directory);
+      }
+      return store;
+    } catch (IOException | RuntimeException | InterruptedException e) {
+      if (directory != null) {
+        directory.close();
+      }
+      switch (e) {
+        case IOException known -> throw known;
+        case StoreFailure failure ->
+            throw new IOException("The store cannot be read: " + failure.getMessage(), failure);
+        case LogFailure failure -> throw new IOException(failure.getMessage(), failure);
+        case InterruptedException stopped -> {
+          Thread.currentThread().interrupt();
+          throw new IOException("The node was stopped before it had joined its cluster", stopped);
+        }
+        default -> throw (RuntimeException) e;
+      }
+    }
+  }
+
+  private static Store open(
+      Configuration configuration,
+      @Nullable DataDirectory directory,
+      @Nullable Consensus consensus,
+      ReplicatedLog.@Nullable Source log,
+      Consumer<Throwable> failed)
+      throws IOException, InterruptedException {
+    String node = configuration.node().id();
+    if (directory != null) {
+      requireSpace(directory.path(), configuration.limits().diskReserveBytes());
+    }
+    if (directory != null && directory.notice() != null) {
+      LOG.warn(directory.notice());
+    }
+    if (directory != null && directory.needsMigration()) {
+      LOG.info(
+          "Migrating the data directory {} from format 1. Afterwards, the version that wrote it cannot open it",
+          directory.path().toAbsolutePath().normalize());
+      directory.migrate();
+      LOG.info("The migration is finished");
+    }
+    long cacheBytes = configuration.limits().storeCacheBytes();
+    ClusterConfiguration cluster = configuration.cluster();
+    if (cluster != null && directory != null && consensus != null) {
+      return ClusterNode.open(
+          settings(node, cluster, directory, configuration.limits().diskReserveBytes()),
+          new Engines(directory.engine(), cacheBytes, consensus),
+          failed);
+    }
+    if (directory != null) {
+      ClusterNode.requireSingle(directory.path(), directory.engine());
+    }
+    Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);
+    try {
+      if (directory != null) {
+        // Only now, because a raised format says that the tables exist. A cluster raises the format
+        // when it is finalized.
+        DataDirectory.raiseFormat(directory.path());
+      }
+      return log != null
+          ? Store.ofCluster(node, tables, log, failed)
+          : Store.ofSingleNode(node, tables, configuration.limits().diskReserveBytes(), failed);
+    } catch (IOException | RuntimeException e) {
+      tables.close();
+      throw e;
+    }
+  }
+
+  private static void requireSpace(Path data, long reserveBytes) throws IOException {
+    long needed = Math.min(START_BYTES, reserveBytes / 2);
+    long free = data.toFile().getUsableSpace();
+    if (free < needed && data.toFile().getTotalSpace() > 0) {
+      throw new IOException(
+          "The disk of %s has %d MiB free, but the node needs %d MiB to start; delete other files there, or enlarge the disk"
+              .formatted(
+                  data.toAbsolutePath().normalize(), free >> 20, Math.ceilDiv(needed, 1 << 20)));
+    }
+  }
+
+  private static ClusterSettings settings(
+      String node, ClusterConfiguration cluster, DataDirectory directory, long reserveBytes)
+      throws IOException {
+    DiscoveryConfiguration discovery = cluster.discovery();
+    InetSocketAddress own = cluster.address(node);
+    HostPort bind = cluster.bind();
+    return new ClusterSettings(
+        node,
+        bind == null ? own : bind.unresolved(),
+        own,
+        cluster.founders(node),
+        discovery == null ? null : discovery.dns().unresolved(),
+        cluster.tls() == null ? null : ClusterCertificates.read(cluster.tls()),
+        directory.path(),
+        TIMEOUT,
+        reserveBytes,
+        cluster.log() == null ? null : cluster.log().settings().server());
+  }
+
+  /// Puts `mqtt.sync-interval` into effect. A store in memory has no syncs to save.
+  public static void setSyncInterval(Store store, Configuration configuration) {
+    if (store.isDurable()) {
+      store.setSyncInterval(
+          Store.SYNC_INTERVAL.resolve(configuration.mqtt().syncInterval(), store));
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.relais.plugins.history.file;
+
+import static io.relais.plugins.history.file.HistoryFile.NAME;
+
+import io.relais.storage.PrivateFiles;
+import io.relais.telemetry.history.Damage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Records damage as files in the folder of the history, so that its alarm lasts until an operator
+/// removes them.
+///
+/// Owner: any thread. Limits: [#SET_ASIDE_MAX] damaged databases.
+public final class DamageRecords {
+  private static final Logger LOG = LoggerFactory.getLogger(DamageRecords.class);
+  private static final String DAMAGED = "damaged-";
+  private static final int SET_ASIDE_MAX = 3;
+
+  /// Says why a block could not be read.
+  private static final String UNREADABLE = "unreadable.txt";
+
+  private final @Nullable Path folder;
+
+  /// @param folder null: the history is in memory, and nothing is recorded
+  DamageRecords(@Nullable Path folder) {
+    this.folder = folder;
+  }
+
+  synchronized void onUnreadableBlock(String problem) throws IOException {
+    if (folder != null && !Files.exists(folder.resolve(UNREADABLE))) {
+      LOG.error("A part of the history cannot be read: {}", problem);
+      PrivateFiles.write(folder.resolve(UNREADABLE), problem + "\n");
+    }
+  }
+
+  /// The database has a new file, without the unreadable block.
+  synchronized void onNewFile() throws IOException {
+    if (folder != null) {
+      Files.deleteIfExists(folder.resolve(UNREADABLE));
+    }
+  }
+
+  /// Moves the files of a closed database into a folder of their own.
+  ///
+  /// @return false if there are too many such folders already
+  boolean setAside(String problem, long nowMillis) throws IOException {
+    if (folder == null || damaged().size() >= SET_ASIDE_MAX) {
+      return false;
+    }
+    Path aside = Files.createDirectory(folder.resolve(DAMAGED + nowMillis));
+    // The log goes first, so that a new file never meets an old log.
+    for (Path file : list(folder, NAME).reversed()) {
+      Files.move(file, aside.resolve(file.getFileName()));
+    }
+    onNewFile();
+    LOG.error(
+        "The history is damaged, so Relais is starting a new one. The damaged files are now in {}: {}",
+        aside,
+        problem);
+    return true;
+  }
+
+  /// The folders with databases that were set aside.
+  public List<Path> damaged() throws IOException {
+    List<Path> found = new ArrayList<>(folder == null ? List.of() : list(folder, DAMAGED));
+    found.removeIf(aside -> aside.getFileName().toString().startsWith(LogRecovery.DAMAGED));
+    return found;
+  }
+
+  public List<Damage> all() throws IOException {
+    List<Damage> found = new ArrayList<>();
+    damaged().forEach(aside -> found.add(Damage.ofFilesSetAside(aside)));
+    for (Path copy : folder == null ? List.<Path>of() : list(folder, LogRecovery.DAMAGED)) {
+      found.add(
+          new Damage(
+              copy.getFileName().toString(),
+              "the write-ahead log of the history was damaged, so the last points written before the restart are missing. Queries report the gap. Older points are intact. Move the copy of the log in %s elsewhere to clear this alarm"
+                  .formatted(copy),
+              false));
+    }
+    if (folder != null && Files.exists(folder.resolve(UNREADABLE))) {
+      found.add(
+          new Damage(
+              NAME,
+              "a part of the history cannot be read, so some queries fail. Check the disk, and restore a backup that 'relais store verify' accepts. To continue with the damaged file, delete %s, which describes the error"
+                  .formatted(folder.resolve(UNREADABLE)),
+              true));
+    }
+    return found;
+  }
+
+  static List<Path> list(Path in, String prefix) throws IOException {
+    if (!Files.isDirectory(in)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(in)) {
+      return files
+          .filter(file -> file.getFileName().toString().startsWith(prefix))
+          .sorted()
+          .toList();
+    }
+  }
+}

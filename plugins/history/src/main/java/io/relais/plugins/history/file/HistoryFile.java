@@ -1,0 +1,391 @@
+package io.relais.plugins.history.file;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.Failures;
+import io.relais.plugins.history.retention.RetentionClock;
+import io.relais.plugins.history.write.Catalog;
+import io.relais.storage.Backup;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.FolderChanges;
+import io.relais.storage.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens the database when it is needed, and again after a failure. If the database is so damaged
+/// that it cannot be opened or stops working twice in a row, this sets the file aside and begins a
+/// new one. A single unreadable block is only reported, because all other data is still of use.
+///
+/// Owner: any thread. One thread at a time writes, while others read.
+public final class HistoryFile implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryFile.class);
+  static final String NAME = "history.duckdb";
+  static final String LOG_NAME = NAME + ".wal";
+  private static final String COPY = "copy";
+  private static final Duration WAIT_FOR_QUERIES = Duration.ofSeconds(5);
+
+  public interface Writing<T> {
+    T write(Catalog catalog) throws IOException, SQLException;
+  }
+
+  public interface Reading<T> {
+    T read(Database database) throws SQLException;
+  }
+
+  public final Path exports;
+  public final long memoryBytes;
+  public final DamageRecords damageRecords;
+  private final @Nullable Path folder;
+  private final @Nullable FolderChanges folderChanges;
+  private final RetentionClock clock;
+  private final ReentrantLock writing = new ReentrantLock(true);
+  private final ReentrantReadWriteLock using =
+      new ReentrantReadWriteLock(); // closing excludes readers
+  private final Set<Database> readers = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable Database database;
+  private volatile @Nullable Catalog catalog;
+  private int damages; // since the last points were written
+  private @Nullable Path recoveredLog; // its copy, if the database was opened with a damaged log
+  private volatile BooleanSupplier keepsOldFormat = () -> false;
+  private boolean isClockRestored;
+  private boolean closed;
+
+  /// @param folder null: everything stays in memory
+  public HistoryFile(@Nullable Path folder, long memoryBytes, RetentionClock clock) {
+    this.clock = clock;
+    this.folder = folder;
+    this.folderChanges =
+        folder == null
+            ? null
+            : new FolderChanges(folder, () -> TimeUnit.MILLISECONDS.toNanos(clock.steadyMillis()));
+    this.damageRecords = new DamageRecords(folder);
+    this.memoryBytes = memoryBytes;
+    exports =
+        folder == null
+            ? Path.of(
+                System.getProperty("java.io.tmpdir"),
+                "relais-export-" + Long.toHexString(ThreadLocalRandom.current().nextLong()))
+            : folder.resolve("export");
+  }
+
+  public void keepOldFormatWhile(BooleanSupplier condition) {
+    keepsOldFormat = condition;
+  }
+
+  public boolean exists() {
+    return database != null || folder != null && Files.exists(folder.resolve(NAME));
+  }
+
+  public boolean isOpen() {
+    return database != null;
+  }
+
+  /// Null if the database is not open.
+  public @Nullable Catalog current() {
+    return catalog;
+  }
+
+  public Catalog catalog() throws IOException {
+    Catalog open = catalog;
+    return open == null ? write(opened -> opened) : open;
+  }
+
+  public <T> T write(Writing<T> work) throws IOException {
+    boolean isOpen = false;
+    writing.lock();
+    try {
+      Catalog open = open();
+      isOpen = true;
+      clock.update();
+      T result = work.write(open);
+      syncFolderIfChanged();
+      return result;
+    } catch (SQLException | RuntimeException e) {
+      recover(e, isOpen);
+      throw new IOException(Database.problem(e), e);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /// After each checkpoint, DuckDB creates a new log, and syncs the log but not its folder. A power
+  /// cut could then lose that file, with points that the store has already deleted.
+  private void syncFolderIfChanged() throws IOException {
+    if (folderChanges != null) {
+      folderChanges.ifChanged(() -> PrivateFiles.sync(requireNonNull(folder)));
+    }
+  }
+
+  /// Nothing is written until the reader returns. Queries go on, except on Windows: there, DuckDB
+  /// denies everyone access to an open database, so it is closed meanwhile.
+  public void lend(Backup.Reader to) throws IOException {
+    writing.lock();
+    try {
+      boolean mustClose = folder != null && database != null && !PrivateFiles.isPosix(folder);
+      if (mustClose) {
+        closeCatalog();
+        closeDatabase(); // if the reader fails, the next write or query opens it again
+      }
+      to.read(folder == null ? List.of() : files(folder));
+      if (mustClose) {
+        var unused = catalog();
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /// The database, and then its log, if they exist.
+  private static List<Path> files(Path in) {
+    return Stream.of(NAME, LOG_NAME).map(in::resolve).filter(Files::exists).toList();
+  }
+
+  /// An empty folder for [#replaceByCopy].
+  public Path beginCopy() throws IOException {
+    Path copy = requireNonNull(folder).resolve(COPY);
+    PrivateFiles.createFolder(folder);
+    DataDirectory.delete(copy);
+    PrivateFiles.createFolder(copy);
+    return copy;
+  }
+
+  /// Continues with the files that another node has lent. After a crash, it has either its own
+  /// database or the other one.
+  public void replaceByCopy() throws IOException {
+    Path copy = requireNonNull(folder).resolve(COPY);
+    try (Database other = Database.open(copy.resolve(NAME), List.of(), memoryBytes)) {
+      other.run("CHECKPOINT"); // so that it is one file
+    } catch (SQLException e) {
+      throw new IOException("The copy cannot be read: " + Database.problem(e), e);
+    }
+    PrivateFiles.syncAll(copy);
+    writing.lock();
+    try {
+      isClockRestored = false;
+      switchTo(copy);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private void switchTo(Path copy) throws IOException {
+    closeCatalog();
+    closeDatabase(); // which empties its log
+    Files.deleteIfExists(requireNonNull(folder).resolve(LOG_NAME));
+    PrivateFiles.sync(folder);
+    Files.move(copy.resolve(NAME), folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+    damageRecords.onNewFile();
+    PrivateFiles.sync(folder);
+    var unused = catalog();
+  }
+
+  /// Continues with a copy that has no free blocks. Call this at the end of a [#write].
+  ///
+  /// @return false if queries have kept the database busy
+  public boolean compact(Catalog open) throws IOException, SQLException {
+    if (folder == null) {
+      return true;
+    }
+    long bytes = Files.size(folder.resolve(NAME));
+    try {
+      Path copy = beginCopy();
+      Compaction.copy(open.database, copy.resolve(NAME));
+      PrivateFiles.syncAll(copy);
+      if (!using.writeLock().tryLock(WAIT_FOR_QUERIES.toMillis(), TimeUnit.MILLISECONDS)) {
+        return false;
+      }
+      try {
+        switchTo(copy);
+      } finally {
+        using.writeLock().unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } finally {
+      deleteCopy();
+    }
+    LOG.info(
+        "Compacted the history from {} MiB to {} MiB",
+        bytes >> 20,
+        Files.size(folder.resolve(NAME)) >> 20);
+    return true;
+  }
+
+  public void deleteCopy() throws IOException {
+    DataDirectory.delete(requireNonNull(folder).resolve(COPY));
+  }
+
+  /// Call this within [#write] if the history turns out to lack points that it had committed.
+  public void onLostPoints() throws IOException {
+    if (recoveredLog != null) {
+      LogRecovery.markAsLoss(recoveredLog);
+      recoveredLog = null;
+    }
+  }
+
+  /// Call this within [#write] after points were stored.
+  public void onWritten() {
+    damages = 0;
+  }
+
+  private Catalog open() throws IOException, SQLException {
+    if (closed) {
+      throw new IOException("The node is stopping");
+    }
+    Database root = database;
+    if (root == null) {
+      LogRecovery.Opened opened = openDatabase();
+      recoveredLog = opened.copy();
+      root = opened.database();
+      database = root;
+    }
+    Catalog open = catalog;
+    if (open != null && open.hasOldFormat && !keepsOldFormat.getAsBoolean()) {
+      closeCatalog();
+      open = null;
+    }
+    if (open == null) {
+      open = Catalog.open(root.another(), keepsOldFormat.getAsBoolean());
+      catalog = open;
+    }
+    if (!isClockRestored) {
+      clock.restore(open.database);
+      isClockRestored = true;
+    }
+    return open;
+  }
+
+  private LogRecovery.Opened openDatabase() throws IOException, SQLException {
+    if (folder == null) {
+      return new LogRecovery.Opened(Database.open(null, List.of(exports), memoryBytes), null);
+    }
+    if (!Files.isDirectory(folder)) {
+      PrivateFiles.createFolder(folder);
+    }
+    List<Path> reachable = List.of(exports, folder.resolve(COPY));
+    return LogRecovery.open(
+        () -> Database.open(folder.resolve(NAME), reachable, memoryBytes),
+        folder.resolve(LOG_NAME),
+        clock.wallMillis());
+  }
+
+  /// @param wasOpen whether the failure came after the database was opened
+  private void recover(Exception failure, boolean wasOpen) throws IOException {
+    String message = Database.problem(failure);
+    closeCatalog();
+    if (wasOpen && Failures.isUnreadableBlock(message)) {
+      damageRecords.onUnreadableBlock(message);
+      return;
+    }
+    if (!Failures.mayBeDamage(message)) {
+      return;
+    }
+    closeDatabase();
+    if (!Failures.isOfSurroundings(message, folder)
+        && ++damages >= 2
+        && damageRecords.setAside(message, clock.wallMillis())) {
+      damages = 0;
+    }
+  }
+
+  /// Reads in a transaction of its own.
+  public <T> T read(Reading<T> work) throws IOException, SQLException {
+    try {
+      return readOpen(work);
+    } catch (SQLException e) {
+      String problem = Database.problem(e);
+      if (Failures.isUnreadableBlock(problem)) {
+        damageRecords.onUnreadableBlock(problem);
+      }
+      if (Failures.mayBeDamage(problem)) {
+        write(Catalog::check); // fails, and so recovers, if the database has stopped working
+      }
+      throw e;
+    }
+  }
+
+  private <T> T readOpen(Reading<T> work) throws IOException, SQLException {
+    using.readLock().lock();
+    try {
+      Database root = database;
+      if (root == null) {
+        throw new IOException("The history is being reopened after a failure; try again");
+      }
+      Database own = root.another();
+      try (own) {
+        readers.add(own);
+        own.run("BEGIN TRANSACTION READ ONLY");
+        return work.read(own);
+      } finally {
+        readers.remove(own);
+      }
+    } finally {
+      using.readLock().unlock();
+    }
+  }
+
+  private void closeCatalog() {
+    Catalog open = catalog;
+    catalog = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  private void closeDatabase() {
+    Database root = database;
+    database = null;
+    readers.forEach(Database::cancel);
+    using.writeLock().lock();
+    try {
+      if (root != null) {
+        root.close();
+      }
+    } finally {
+      using.writeLock().unlock();
+    }
+  }
+
+  private void storeClock() {
+    Catalog open = catalog;
+    try {
+      if (open != null) {
+        clock.update();
+        clock.store(open.database);
+      }
+    } catch (SQLException e) {
+      LOG.warn("The history could not store the time: {}", Database.problem(e));
+    }
+  }
+
+  @Override
+  public void close() {
+    writing.lock();
+    try {
+      closed = true;
+      storeClock();
+      closeCatalog();
+      closeDatabase();
+    } finally {
+      writing.unlock();
+    }
+  }
+}

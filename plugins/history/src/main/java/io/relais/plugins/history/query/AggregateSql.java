@@ -1,0 +1,131 @@
+package io.relais.plugins.history.query;
+
+import io.relais.plugins.history.table.Columns;
+import io.relais.telemetry.history.Aggregate;
+import io.relais.telemetry.history.Column;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// The SQL that aggregates one field by group and time bucket.
+final class AggregateSql {
+  private AggregateSql() {}
+
+  /// Whether summaries contain what an aggregate needs.
+  static boolean isInSummaries(Aggregate aggregate) {
+    return switch (aggregate.kind()) {
+      case COUNT, SUM, MEAN, MIN, MAX, FIRST, LAST, SPREAD -> true;
+      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL, COUNT_DISTINCT, DISTINCT, TOP, BOTTOM ->
+          false;
+    };
+  }
+
+  /// @param isOneSeries whether all values of a result are from the same series
+  static String ofPoints(Aggregate aggregate, Column field, boolean isOneSeries) {
+    String value = Columns.sql(field);
+    return switch (aggregate.kind()) {
+      case COUNT -> "count(*)";
+      case COUNT_DISTINCT -> "count(DISTINCT %s)".formatted(value);
+      case SUM -> "sum(%s)".formatted(value);
+      case MEAN -> "avg(%s::DOUBLE)".formatted(value);
+      case MEDIAN -> "median(%s::DOUBLE)".formatted(value);
+      case MIN -> "min(%s)".formatted(value);
+      case MAX -> "max(%s)".formatted(value);
+      case FIRST -> valueAtMaximum(value, "-epoch_ns(time)", isOneSeries);
+      case LAST -> valueAtMaximum(value, "time", isOneSeries);
+      case SPREAD -> "max(%1$s) - min(%1$s)".formatted(value);
+      case STDDEV -> "coalesce(stddev_samp(%s), 'NaN'::DOUBLE)".formatted(value);
+      case PERCENTILE ->
+          "list_sort(list(%s))[floor(count(*) * '%s'::DOUBLE / 100 + 0.5)::BIGINT]"
+              .formatted(value, aggregate.argument());
+      case MODE ->
+          "if(count(DISTINCT %1$s) = count(*), min(%1$s), mode(%1$s ORDER BY time, %1$s))"
+              .formatted(value);
+      case INTEGRAL, DISTINCT, TOP, BOTTOM ->
+          throw new IllegalStateException(aggregate + " is not an aggregate of SQL");
+    };
+  }
+
+  /// The same for the rows of [Readings#totalsWithFirst].
+  static String ofSummaries(Aggregate aggregate, boolean isOneSeries) {
+    return switch (aggregate.kind()) {
+      case COUNT -> "sum(n)::BIGINT";
+      case SUM -> "sum(total)";
+      case MEAN -> "sum(total) / sum(n)";
+      case MIN -> "min(low)";
+      case MAX -> "max(high)";
+      case FIRST -> valueAtMaximum("oldest", "-epoch_ns(since)", isOneSeries);
+      case LAST -> valueAtMaximum("newest", "time", isOneSeries);
+      case SPREAD -> "max(high) - min(low)";
+      case MEDIAN, STDDEV, PERCENTILE, MODE, INTEGRAL, COUNT_DISTINCT, DISTINCT, TOP, BOTTOM ->
+          throw new IllegalStateException("Summaries do not contain " + aggregate);
+    };
+  }
+
+  /// Breaking ties is several times slower, and only different series commonly have ties.
+  private static String valueAtMaximum(String value, String key, boolean isOneSeries) {
+    return (isOneSeries ? "arg_max(%s, %s)" : "max({k: %2$s, v: %1$s}).v").formatted(value, key);
+  }
+
+  /// The time and the value of the point that a selector chooses within one summary. A summary does
+  /// not store the times of its extremes.
+  static String pointOfSummary(Aggregate selector) {
+    return switch (selector.kind()) {
+      case MIN -> "time, low";
+      case MAX -> "time, high";
+      case FIRST -> "since, oldest";
+      case LAST -> "time, newest";
+      case COUNT,
+          SUM,
+          MEAN,
+          MEDIAN,
+          SPREAD,
+          STDDEV,
+          PERCENTILE,
+          MODE,
+          INTEGRAL,
+          COUNT_DISTINCT,
+          DISTINCT,
+          TOP,
+          BOTTOM ->
+          throw new IllegalStateException("Summaries have no point for " + selector);
+    };
+  }
+
+  /// Whether no summary of this length crosses the border between two buckets.
+  static boolean fitsBuckets(long[] starts, long summaryMillis) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(summaryMillis);
+    return Arrays.stream(starts, 1, starts.length).allMatch(start -> start % nanos == 0);
+  }
+
+  /// An expression for the index of the bucket that contains `time`. Buckets have equal lengths
+  /// except where a time zone changes its offset, so a few divisions cover all of them.
+  static String bucketIndex(long[] starts) {
+    List<Integer> runs = new ArrayList<>(); // the first bucket of each run of equal lengths
+    for (int i = 0; i < starts.length; i++) {
+      if (i == 0
+          || i == starts.length - 1
+          || starts[i + 1] - starts[i] != starts[i] - starts[i - 1]) {
+        runs.add(i);
+      }
+    }
+    return bucketIndex(starts, runs);
+  }
+
+  private static String bucketIndex(long[] starts, List<Integer> runs) {
+    if (runs.size() == 1) {
+      int first = runs.getFirst();
+      return first == starts.length - 1
+          ? Integer.toString(first)
+          : "(epoch_ns(time) - %s) // %s + %s"
+              .formatted(starts[first], starts[first + 1] - starts[first], first);
+    }
+    int middle = runs.size() / 2;
+    return "CASE WHEN time < make_timestamp_ns(%s) THEN %s ELSE %s END"
+        .formatted(
+            starts[runs.get(middle)],
+            bucketIndex(starts, runs.subList(0, middle)),
+            bucketIndex(starts, runs.subList(middle, runs.size())));
+  }
+}

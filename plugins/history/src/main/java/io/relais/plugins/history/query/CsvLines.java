@@ -1,0 +1,99 @@
+package io.relais.plugins.history.query;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.telemetry.history.FormulaGuard;
+import io.relais.telemetry.rule.Quantities;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Makes the lines of an export in CSV. That has no types, so a column with texts like `21` or
+/// `none` is quoted, with its name. An import then takes them as they are.
+final class CsvLines {
+  /// For `COPY`, which then leaves the lines as they are.
+  static final String OPTIONS = ", QUOTE '', ESCAPE ''";
+
+  private static final String NEEDS_QUOTES = "[,\"#\\r\\n]";
+  private static final String WITH_SPACE = "^$|^[\\s\\pZ\\pC]|[\\s\\pZ\\pC]$";
+  private static final String LIKE_NO_TEXT =
+      WITH_SPACE
+          + "|^[-+−.,\\d]|(?i)^(true|false|"
+          + Quantities.NO_VALUE.stream().map(Pattern::quote).collect(Collectors.joining("|"))
+          + ")$";
+
+  /// Gives the SQL expression that formats a column of times.
+  interface TimeFormat {
+    String sql(UserSql.Described column);
+  }
+
+  private CsvLines() {}
+
+  /// A statement with one column, whose name is the header.
+  ///
+  /// @param guards see [FormulaGuard]
+  /// @param untyped columns whose texts may be read as numbers
+  static String of(
+      Database database, String select, boolean guards, TimeFormat times, Set<String> untyped)
+      throws SQLException {
+    List<UserSql.Described> columns = UserSql.describe(database, select);
+    Set<UserSql.Described> quoted =
+        quoted(
+            database,
+            select,
+            columns.stream().filter(one -> one.type().equals("VARCHAR")).toList(),
+            untyped);
+    var header = new StringJoiner(",");
+    var line = new StringJoiner(", ',', ");
+    for (UserSql.Described column : columns) {
+      boolean isQuoted = quoted.contains(column);
+      String name = guards ? FormulaGuard.add(column.name()) : column.name();
+      header.add(
+          isQuoted || Pattern.compile(NEEDS_QUOTES).matcher(name).find()
+              ? Database.name(name)
+              : name);
+      boolean isTime = column.type().startsWith("TIMESTAMP");
+      String value = "(" + (isTime ? times.sql(column) : column.value()) + ")::VARCHAR";
+      for (String place :
+          guards && column.type().equals("VARCHAR") ? FormulaGuard.PLACES : List.<String>of()) {
+        value = "regexp_replace(%s, %s, '\\1''\\2', 'g')".formatted(value, Database.text(place));
+      }
+      line.add(
+          column.type().matches("DOUBLE|BIGINT|TIMESTAMP\\w*")
+              ? value
+              : "if(%s OR regexp_matches(%s, %s), '\"' || replace(%2$s, '\"', '\"\"') || '\"', %2$s)"
+                  .formatted(isQuoted, value, Database.text(NEEDS_QUOTES)));
+    }
+    return "SELECT concat(%s) AS %s FROM (%s)"
+        .formatted(line, Database.name(header.toString()), select);
+  }
+
+  private static Set<UserSql.Described> quoted(
+      Database database, String select, List<UserSql.Described> texts, Set<String> untyped)
+      throws SQLException {
+    Set<UserSql.Described> found = new HashSet<>();
+    if (!texts.isEmpty()) {
+      database.each(
+          texts.stream()
+              .map(
+                  one ->
+                      "bool_or(regexp_matches(%s, %s))"
+                          .formatted(
+                              one.place(),
+                              Database.text(
+                                  untyped.contains(one.name()) ? WITH_SPACE : LIKE_NO_TEXT)))
+              .collect(Collectors.joining(", ", "SELECT ", " FROM (" + select + ")")),
+          row -> {
+            for (int i = 0; i < texts.size(); i++) {
+              if (row.getBoolean(i + 1)) {
+                found.add(texts.get(i));
+              }
+            }
+          });
+    }
+    return found;
+  }
+}

@@ -1,0 +1,457 @@
+package io.relais.plugins.history.query;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.Failures;
+import io.relais.plugins.history.file.HistoryFile;
+import io.relais.plugins.history.write.Catalog;
+import io.relais.plugins.history.write.Deleter;
+import io.relais.plugins.history.write.MeasurementWriter;
+import io.relais.storage.DataDirectory;
+import io.relais.storage.PrivateFiles;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Curves;
+import io.relais.telemetry.history.Deletion;
+import io.relais.telemetry.history.ExportFormat;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Queries;
+import io.relais.telemetry.history.Query;
+import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.Rows;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.TagFilter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Runs what users ask of the history. It has threads of its own, because a virtual thread in
+/// native code would block other API calls.
+///
+/// Owner: any thread that may wait. Limits: [#THREADS] queries and one SQL statement run, and
+/// [#WAITING_MAX] wait. One export or import at a time, with up to [#EXPORT_BYTES_MAX].
+public final class DuckQueries implements Queries {
+  private static final int THREADS = 2;
+  private static final int WAITING_MAX = 64;
+  private static final long EXPORT_BYTES_MAX = 4L << 30;
+
+  private static final long IMPORT_BYTES_MAX = 256 << 20;
+
+  /// An export may take this many times as long as a query.
+  private static final int EXPORT_TIMEOUT_FACTOR = 12;
+
+  private interface Work<T> {
+    T run(Catalog catalog, Database database) throws SQLException;
+  }
+
+  private interface Filling {
+    void fill(ExportFile file) throws IOException;
+  }
+
+  private final class ExportFile implements Upload {
+    private boolean isJson;
+
+    @Override
+    public boolean isJson() {
+      return isJson;
+    }
+
+    @Override
+    public Path file() {
+      return file.exports.resolve("export");
+    }
+
+    @Override
+    public void close() throws IOException {
+      try {
+        DataDirectory.delete(file.exports);
+      } finally {
+        exporting.release();
+      }
+    }
+  }
+
+  private final HistoryFile file;
+  private final Supplier<Duration> timeout;
+  private final LongSupplier spareBytes;
+  private final LongSupplier nowMillis;
+  private final Semaphore exporting = new Semaphore(1);
+  private final ExecutorService threads = pool(THREADS);
+  private final ExecutorService sqlThread = pool(1); // so that no statement blocks the charts
+
+  public DuckQueries(
+      HistoryFile file,
+      Supplier<Duration> timeout,
+      LongSupplier spareBytes,
+      LongSupplier nowMillis) {
+    this.nowMillis = nowMillis;
+    this.file = file;
+    this.timeout = timeout;
+    this.spareBytes = spareBytes;
+  }
+
+  private static ExecutorService pool(int size) {
+    // DuckDB recurses over the parts of a statement, and a native stack overflow ends the process.
+    var factory =
+        Thread.ofPlatform().daemon().stackSize(64 << 20).name("relais-query-", 0).factory();
+    return new ThreadPoolExecutor(
+        size, size, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), factory);
+  }
+
+  @Override
+  public List<Measurement> measurements() throws IOException {
+    Catalog open = file.current();
+    if (open != null) {
+      return List.copyOf(open.measurements());
+    }
+    return file.exists()
+        ? read((catalog, unused) -> List.<Measurement>copyOf(catalog.measurements()))
+        : List.of();
+  }
+
+  @Override
+  public Curves curves(Query query) throws IOException {
+    if (!file.exists()) {
+      return Curves.NONE;
+    }
+    return read(
+        (catalog, database) -> {
+          MeasurementWriter found = catalog.find(query.measurement());
+          return found == null
+              ? Curves.NONE
+              : new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).curves();
+        });
+  }
+
+  @Override
+  public Rows sql(String sql) throws IOException {
+    return read(
+        sqlThread,
+        (catalog, database) -> UserSql.run(catalog, database, sql),
+        timeout.get(),
+        () -> null);
+  }
+
+  @Override
+  public Export export(Query query, ExportFormat format) throws IOException {
+    return exportQuery(query, format, UserSql.Described::value);
+  }
+
+  @Override
+  public Export exportWithLocalTimes(Query query, ExportFormat format) throws IOException {
+    return exportQuery(query, format, column -> LocalTimes.sql(query, column.place()));
+  }
+
+  private Export exportQuery(Query query, ExportFormat format, CsvLines.TimeFormat times)
+      throws IOException {
+    return copy(
+        threads,
+        (catalog, database) -> {
+          MeasurementWriter found = catalog.find(query.measurement());
+          if (found == null) {
+            throw new QueryFailure("The history has no measurement '" + query.measurement() + "'");
+          }
+          return new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).table();
+        },
+        format,
+        times,
+        query.measurement());
+  }
+
+  @Override
+  public Export export(String sql, ExportFormat format) throws IOException {
+    return copy(
+        sqlThread,
+        (catalog, database) -> UserSql.checked(catalog, database, sql),
+        format,
+        UserSql.Described::value,
+        null);
+  }
+
+  private Export copy(
+      ExecutorService on,
+      Work<String> select,
+      ExportFormat format,
+      CsvLines.TimeFormat times,
+      @Nullable String measurement)
+      throws IOException {
+    requireHistory();
+    Work<String> rows =
+        format == ExportFormat.PARQUET
+            ? select
+            : (catalog, database) ->
+                CsvLines.of(
+                    database,
+                    select.run(catalog, database),
+                    format == ExportFormat.CSV,
+                    times,
+                    untyped(catalog, measurement));
+    String options = format.options + (format == ExportFormat.PARQUET ? "" : CsvLines.OPTIONS);
+    return filled(export -> write(on, rows, options, export.file()));
+  }
+
+  /// Tags, and numbers that an export of one field has in a column with its texts.
+  ///
+  /// @param measurement null: any
+  private static Set<String> untyped(Catalog catalog, @Nullable String measurement) {
+    return catalog.measurements().stream()
+        .filter(one -> measurement == null || one.name().equalsIgnoreCase(measurement))
+        .flatMap(one -> one.columns().stream())
+        .filter(
+            one ->
+                one.kind() == Column.Kind.TAG
+                    || (measurement != null && one.kind() == Column.Kind.NUMBER))
+        .map(Column::label)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public Upload receive(InputStream from) throws IOException {
+    await(threads, file::catalog, () -> null, () -> {}); // it may not exist yet
+    return filled(
+        upload -> {
+          byte[] start = from.readNBytes(4);
+          upload.isJson = Arrays.equals(start, "PAR1".getBytes(UTF_8));
+          Path saved = upload.isJson ? file.exports.resolve("upload") : upload.file();
+          save(start, from, saved, IMPORT_BYTES_MAX);
+          if (upload.isJson) {
+            write(
+                sqlThread,
+                (unused, unused2) -> "FROM read_parquet(" + Database.text(saved.toString()) + ")",
+                "FORMAT json",
+                upload.file());
+          }
+        });
+  }
+
+  @Override
+  public Upload receiveLarge(InputStream from) throws IOException {
+    await(threads, file::catalog, () -> null, () -> {}); // it may not exist yet
+    return filled(upload -> save(from.readNBytes(1), from, upload.file(), Long.MAX_VALUE));
+  }
+
+  /// @param start the bytes that were read from the upload already
+  private void save(byte[] start, InputStream rest, Path target, long limit) throws IOException {
+    long bytesMax = Math.min(limit, spareBytes.getAsLong() / 4);
+    try (OutputStream to = Files.newOutputStream(target)) {
+      long bytes = 0;
+      for (byte[] part = start; part.length > 0; part = rest.readNBytes(64 << 10)) {
+        bytes += part.length;
+        if (bytes > bytesMax) {
+          throw new QueryFailure(
+              "The file is larger than %d MiB%s; split it"
+                  .formatted(
+                      bytesMax >> 20,
+                      bytesMax < limit
+                          ? ", which is a quarter of the node's free disk space"
+                          : ""));
+        }
+        to.write(part);
+      }
+    }
+  }
+
+  private void write(ExecutorService on, Work<String> select, String options, Path to)
+      throws IOException {
+    long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
+    read(
+        on,
+        (catalog, database) -> {
+          database.run(
+              "COPY (%s) TO %s (%s, USE_TMP_FILE false)"
+                  .formatted(select.run(catalog, database), Database.text(to.toString()), options));
+          return true;
+        },
+        timeout.get().multipliedBy(EXPORT_TIMEOUT_FACTOR),
+        () ->
+            to.toFile().length() > bytesMax
+                ? "The export is larger than " + (bytesMax >> 20) + " MiB; choose a shorter range"
+                : null);
+  }
+
+  private ExportFile filled(Filling filling) throws IOException {
+    try {
+      if (!exporting.tryAcquire(timeout.get().toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IOException("Another export or import is running; try again later");
+      }
+    } catch (InterruptedException e) {
+      throw stopping(e);
+    }
+    var export = new ExportFile();
+    try {
+      DataDirectory.delete(file.exports); // after a kill
+      PrivateFiles.createFolder(file.exports);
+      filling.fill(export);
+      return export;
+    } catch (IOException | RuntimeException e) {
+      export.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public int delete(String measurement, TagFilter tags) throws IOException {
+    if (!file.exists()) {
+      return 0;
+    }
+    return change(
+        catalog -> {
+          MeasurementWriter found = catalog.find(measurement);
+          return found == null ? 0 : new Deleter(catalog.database, found).deleteSeries(tags);
+        });
+  }
+
+  /// Writes on a platform thread, for a caller that may be a virtual one.
+  public <T> T change(HistoryFile.Writing<T> work) throws IOException {
+    return Thread.currentThread().isVirtual()
+        ? await(threads, () -> file.write(work), () -> null, () -> {})
+        : file.write(work);
+  }
+
+  public Deletion.Extent preview(String measurement, Deletion deletion) throws IOException {
+    var nothing = new Deletion.Extent(0, 0, deletion.fromMillis(), deletion.belowMillis());
+    if (!file.exists()) {
+      return nothing;
+    }
+    return read(
+        (catalog, database) -> {
+          MeasurementWriter found = catalog.find(measurement);
+          return found == null ? nothing : new Deleter(database, found).preview(deletion);
+        });
+  }
+
+  public <T> T inSnapshot(Predicate<String> isDatabase, Function<Snapshot, T> query)
+      throws IOException {
+    return read((catalog, database) -> DuckSnapshot.read(catalog, database, isDatabase, query));
+  }
+
+  private void requireHistory() {
+    if (!file.exists()) {
+      throw new QueryFailure("There is no history yet; add a data rule first");
+    }
+  }
+
+  private <T> T read(Work<T> work) throws IOException {
+    return read(threads, work, timeout.get(), () -> null);
+  }
+
+  /// @param excess says which other limit the work has exceeded; null: none
+  private <T> T read(
+      ExecutorService on, Work<T> work, Duration limit, Supplier<@Nullable String> excess)
+      throws IOException {
+    requireHistory();
+    record Running(Database database, long sinceNanos) {}
+    var running = new AtomicReference<@Nullable Running>();
+
+    return await(
+        on,
+        () -> {
+          Catalog catalog = file.catalog();
+          return file.read(
+              database -> {
+                running.set(new Running(database, System.nanoTime()));
+                return work.run(catalog, database);
+              });
+        },
+        () -> {
+          Running now = running.get();
+          return now != null && System.nanoTime() - now.sinceNanos > limit.toNanos()
+              ? "The query took more than "
+                  + limit.toMillis()
+                  + " ms (telemetry.history.query-timeout); choose a shorter range or fewer series"
+              : excess.get();
+        },
+        () -> Optional.ofNullable(running.get()).ifPresent(now -> now.database.cancel()));
+  }
+
+  /// Runs a task, and cancels it again and again while it exceeds a limit.
+  private <T> T await(
+      ExecutorService on, Callable<T> task, Supplier<@Nullable String> excess, Runnable cancel)
+      throws IOException {
+    String exceeded = null;
+    try {
+      var taken = new AtomicBoolean();
+      long busyNanos = System.nanoTime() + 3 * timeout.get().toNanos();
+      Future<T> answer =
+          on.submit(
+              () -> {
+                if (taken.getAndSet(true)) {
+                  throw busy();
+                }
+                return task.call();
+              });
+      while (true) {
+        try {
+          T found = answer.get(20, TimeUnit.MILLISECONDS);
+          if (exceeded != null) {
+            throw new QueryFailure(exceeded); // it may have ended early
+          }
+          return found;
+        } catch (TimeoutException unused) {
+          if (System.nanoTime() - busyNanos > 0 && !taken.getAndSet(true)) {
+            throw busy();
+          }
+          exceeded = exceeded == null ? excess.get() : exceeded;
+          if (exceeded != null) {
+            cancel.run();
+          }
+        }
+      }
+    } catch (RejectedExecutionException unused) {
+      throw busy();
+    } catch (InterruptedException e) {
+      cancel.run();
+      throw stopping(e);
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case SQLException failure when Failures.isUnreadableBlock(Database.problem(failure)) ->
+            throw new IOException(Database.problem(failure), failure);
+        case SQLException failure ->
+            throw new QueryFailure(exceeded == null ? Database.problem(failure) : exceeded);
+        case QueryFailure failure -> throw failure;
+        case IOException failure -> throw failure;
+        case null, default -> throw new IllegalStateException("A query of the history failed", e);
+      }
+    }
+  }
+
+  private static IOException busy() {
+    return new IOException("Too many queries are waiting; try again later");
+  }
+
+  private static IOException stopping(InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new IOException("The node is stopping", e);
+  }
+
+  public void close() {
+    threads.shutdown();
+    sqlThread.shutdown();
+  }
+}

@@ -1,0 +1,80 @@
+package io.relais.plugins.history.query;
+
+import io.relais.plugins.history.table.DatabaseMeasurement;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredSeries;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Scan;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.Snapshot;
+import io.relais.telemetry.history.ValueType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Answers `last()` in a database from the latest values in memory, because a statement for each of
+/// hundreds of measurements or fields would take seconds. In other rules, the latest value is not
+/// always the newest.
+final class LastValues {
+  private static final double EXACT_MAX = 0x1p53;
+
+  private LastValues() {}
+
+  /// @param scan every series must have the field
+  /// @return the scan without the groups that were answered
+  static Scan read(Scan scan, Column field, Snapshot.PointConsumer consumer) {
+    if (!(scan.measurement() instanceof DatabaseMeasurement) || scan.filter() != null) {
+      return scan;
+    }
+    StoredMeasurement database = DatabaseMeasurement.stored(scan.measurement());
+    List<List<Series>> unanswered = new ArrayList<>(scan.groups());
+    for (int group = 0; group < unanswered.size(); group++) {
+      StoredSeries series = newestSeries(unanswered.get(group), field);
+      Series.Value value = series == null ? null : series.latest(field);
+      if (series == null
+          || value == null
+          || value.timeNanos() > scan.toNanos()
+          || !isExact(database, series, field, value)) {
+        continue;
+      }
+      unanswered.set(group, List.of());
+      if (value.timeNanos() >= scan.fromNanos()) {
+        @Nullable Object[] values = {
+          value.text() == null ? database.typeOf(field).convert(value.number()) : value.text()
+        };
+        scan.budget().chargeRow(values);
+        consumer.accept(group, series, value.timeNanos(), values);
+      }
+    }
+    return scan.withGroups(unanswered);
+  }
+
+  /// @return null if there is none, or if several have the newest time
+  private static @Nullable StoredSeries newestSeries(List<Series> group, Column field) {
+    StoredSeries newest = null;
+    long newestNanos = Long.MIN_VALUE;
+    for (Series member : group) {
+      var series = (StoredSeries) member;
+      Series.Value value = series.latest(field);
+      if (value != null && value.timeNanos() >= newestNanos) {
+        newest = value.timeNanos() == newestNanos ? null : series;
+        newestNanos = value.timeNanos();
+      }
+    }
+    return newest;
+  }
+
+  /// A latest value has only the beginning of a long string, and holds an integer as a double. A
+  /// value of the other type may also have replaced it.
+  private static boolean isExact(
+      StoredMeasurement database, StoredSeries series, Column field, Series.Value value) {
+    String text = value.text();
+    if (series.has(
+        database.column(text == null ? Column.Kind.TEXT : Column.Kind.NUMBER, field.name()))) {
+      return false;
+    }
+    return text == null
+        ? database.typeOf(field) != ValueType.INTEGER || Math.abs(value.number()) < EXACT_MAX
+        : text.length() < StoredSeries.TEXT_CHARS_MAX - 1;
+  }
+}

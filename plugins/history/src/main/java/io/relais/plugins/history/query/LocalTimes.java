@@ -1,0 +1,55 @@
+package io.relais.plugins.history.query;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.telemetry.history.Query;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Formats the times of a CSV export in the query's time zone, all with the same width. The offsets
+/// come from Java, as in [Steps], so that a daily step is always written as midnight.
+final class LocalTimes {
+  private LocalTimes() {}
+
+  /// An SQL expression for the values of a column. Spreadsheets keep no more than milliseconds.
+  static String sql(Query query, String column) {
+    ZoneRules rules = requireNonNullElse(query.zone(), ZoneOffset.UTC).getRules();
+    List<ZoneOffsetTransition> transitions = new ArrayList<>();
+    // The first step and the previous value can be long before the range.
+    for (ZoneOffsetTransition next = rules.nextTransition(Instant.EPOCH);
+        next != null && next.getInstant().toEpochMilli() < query.belowMillis();
+        next = rules.nextTransition(next.getInstant())) {
+      transitions.add(next);
+    }
+    String micros = "(epoch_ns(" + column + ") // 1000)";
+    boolean hasFractions = query.isRaw() || query.withPrevious() || query.stepMillis() % 1_000 != 0;
+    return "strftime(make_timestamp(%s + %s), '%s')"
+        .formatted(
+            micros,
+            offsetMicros(micros, rules.getOffset(Instant.EPOCH), transitions),
+            hasFractions ? "%Y-%m-%d %H:%M:%S.%g" : "%Y-%m-%d %H:%M:%S");
+  }
+
+  /// A binary search, because a zone can have hundreds of transitions.
+  private static String offsetMicros(
+      String micros, ZoneOffset first, List<ZoneOffsetTransition> transitions) {
+    if (transitions.isEmpty()) {
+      return Long.toString(first.getTotalSeconds() * 1_000_000L);
+    }
+    int middle = transitions.size() / 2;
+    ZoneOffsetTransition transition = transitions.get(middle);
+    return "CASE WHEN %s < %s THEN %s ELSE %s END"
+        .formatted(
+            micros,
+            transition.toEpochSecond() * 1_000_000,
+            offsetMicros(micros, first, transitions.subList(0, middle)),
+            offsetMicros(
+                micros,
+                transition.getOffsetAfter(),
+                transitions.subList(middle + 1, transitions.size())));
+  }
+}

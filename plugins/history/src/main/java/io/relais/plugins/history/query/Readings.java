@@ -1,0 +1,275 @@
+package io.relais.plugins.history.query;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.summary.Quarters;
+import io.relais.plugins.history.summary.Spans;
+import io.relais.plugins.history.table.Columns;
+import io.relais.plugins.history.table.MinuteSummaries;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredSeries;
+import io.relais.telemetry.history.Column;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Finds the values of one number field with as few rows as possible. Each row has columns of the
+/// `Summaries`, and a single point looks like a summary of one value.
+///
+/// Owner: the thread of a query, within its transaction.
+final class Readings {
+  /// A query reads points with this many scans at most. Each scan can skip what is outside its
+  /// range.
+  private static final int SCANS_MAX = 6;
+
+  /// The search for neighbors looks this far first, and then without a limit.
+  private static final List<Long> DISTANCES = List.of(2 * TimeRange.DAY, TimeRange.ALL.below());
+
+  /// Which columns a query needs. Each further one takes time to plan.
+  ///
+  /// @param ofPoint expressions for the same columns, of `time` and the value `v`
+  private record Shape(String ofCache, String ofQuarter, String ofPoint) {
+    Shape(String ofSummary, String ofPoint) {
+      this(ofSummary, ofSummary, ofPoint);
+    }
+  }
+
+  private static final Shape TIMES = new Shape("n, since", "1, time");
+  private static final Shape TOTALS = new Shape("n, newest, total, low, high", "1, v, v, v, v");
+  private static final Shape TOTALS_WITH_FIRST =
+      new Shape("n, newest, total, low, high, since, oldest", "1, v, v, v, v, time, v");
+  private static final Shape COUNTER =
+      new Shape(
+          "n, oldest, newest, increase, second_oldest, second_newest",
+          // Without these two, as in earlier versions, the first and last value are never dips.
+          "n, oldest, newest, increase, coalesce(second_oldest, CASE WHEN n > 1 THEN oldest END) AS second_oldest, coalesce(second_newest, CASE WHEN n > 1 THEN newest END) AS second_newest",
+          "1, v, v, 0, NULL, NULL");
+  private static final Shape AREAS =
+      new Shape(
+          "since, newest, coalesce(area, 0)",
+          // Without an area, as in earlier versions, all values count as equally long.
+          "since, newest, coalesce(area, total / n * (epoch_ns(time) - epoch_ns(since)) / 1e9) AS area",
+          "time, v, 0");
+
+  private final Database database;
+  private final StoredMeasurement measurement;
+  private final Column column;
+  private final Spans spans;
+
+  Readings(Database database, StoredMeasurement measurement, Column column) throws SQLException {
+    this.database = database;
+    this.measurement = measurement;
+    this.column = column;
+    spans = measurement.tables.hasOldFormat ? new Spans() : Spans.read(database, measurement.id);
+  }
+
+  /// A table for aggregates that do not depend on the order of the values.
+  ///
+  /// @param series a condition
+  /// @param fits says whether summaries with a bucket size are of use
+  String totals(TimeRange range, String series, LongPredicate fits) throws SQLException {
+    var minutes =
+        new TimeRange(
+            TimeRange.ceil(range.from(), TimeRange.MINUTE),
+            TimeRange.floor(range.below(), TimeRange.MINUTE));
+    if (!measurement.tables.hasOldFormat || minutes.isEmpty() || !fits.test(TimeRange.MINUTE)) {
+      return table(TOTALS, List.of(range), series, fits);
+    }
+    List<String> scans = new ArrayList<>();
+    scans.add(minutes.sql() + " AND " + MinuteSummaries.inNewestChunk(database, measurement));
+    remainder(range, List.of(minutes)).forEach(edge -> scans.add(edge.sql()));
+    return union(
+        quarters(TOTALS, range, series),
+        MinuteSummaries.select(measurement, ofField(series) + " AND " + minutes.sql()),
+        points(TOTALS, scans, series));
+  }
+
+  boolean hasCachedSummaries(TimeRange range, LongPredicate fits) {
+    return !spans.summarized(range, fits).isEmpty();
+  }
+
+  /// Like [#totals], with the first time and value of each row. The table also has the points of
+  /// the millisecond on either side of the range, so that the caller can cut it at any nanosecond.
+  ///
+  /// @param withQuarters may be false if the range [has cached summaries][#hasCachedSummaries]
+  String totalsWithFirst(TimeRange range, String series, LongPredicate fits, boolean withQuarters) {
+    return table(
+        TOTALS_WITH_FIRST,
+        new TimeRange(range.from() - 1, range.below() + 1),
+        spans.summarized(range, fits),
+        series,
+        withQuarters);
+  }
+
+  /// A table for the increase of a counter.
+  String counts(List<TimeRange> ranges, String series, LongPredicate fits) {
+    return table(COUNTER, ranges, series, fits);
+  }
+
+  /// A table for a time-weighted mean.
+  String areas(List<TimeRange> ranges, String series, LongPredicate fits) {
+    return table(AREAS, ranges, series, fits);
+  }
+
+  /// @param ranges consecutive ones. No cached summary crosses from one into the next
+  private String table(Shape shape, List<TimeRange> ranges, String series, LongPredicate fits) {
+    var whole = new TimeRange(ranges.getFirst().from(), ranges.getLast().below());
+    List<Spans.Part> parts =
+        ranges.stream().flatMap(range -> spans.summarized(range, fits).stream()).toList();
+    return table(shape, whole, parts, series, true);
+  }
+
+  private String table(
+      Shape shape, TimeRange whole, List<Spans.Part> parts, String series, boolean withQuarters) {
+    List<TimeRange> raw = remainder(whole, parts.stream().map(Spans.Part::range).toList());
+    return union(
+        withQuarters ? quarters(shape, whole, series) : "",
+        cached(shape, parts, true, series),
+        cached(shape, parts, false, series),
+        points(shape, scans(raw).stream().map(TimeRange::sql).toList(), series));
+  }
+
+  private String cached(Shape shape, List<Spans.Part> parts, boolean isOfHours, String series) {
+    List<TimeRange> ranges =
+        parts.stream()
+            .filter(part -> part.isOfHours() == isOfHours)
+            .map(Spans.Part::range)
+            .toList();
+    return ranges.isEmpty()
+        ? ""
+        : select(
+            shape.ofCache,
+            measurement.cache(),
+            String.join(
+                " AND ", "is_of_hours = " + isOfHours, ofField(series), TimeRange.sql(ranges)));
+  }
+
+  /// The first statement names the columns. Empty ones are left out.
+  private static String union(String... statements) {
+    return Stream.of(statements)
+        .filter(statement -> !statement.isEmpty())
+        .collect(Collectors.joining(" UNION ALL ", "(", ")"));
+  }
+
+  private static String select(String columns, String table, String condition) {
+    return "SELECT series, time, %s FROM %s WHERE %s".formatted(columns, table, condition);
+  }
+
+  private String quarters(Shape shape, TimeRange range, String series) {
+    return select(
+        shape.ofQuarter,
+        Quarters.withAllColumns(measurement),
+        ofField(series) + " AND " + range.sql());
+  }
+
+  /// @param scans a condition for each
+  private String points(Shape shape, List<String> scans, String series) {
+    if (scans.isEmpty()) {
+      return "";
+    }
+    String value = Columns.sql(column);
+    return scans.stream()
+        .map(
+            scan ->
+                select(
+                    value + "::DOUBLE AS v",
+                    measurement.points(List.of(column)),
+                    String.join(" AND ", value + " IS NOT NULL", series, scan)))
+        .collect(
+            Collectors.joining(
+                " UNION ALL ", "SELECT series, time, " + shape.ofPoint + " FROM (", ")"));
+  }
+
+  private String ofField(String series) {
+    return "slot = " + column.slot() + " AND " + series;
+  }
+
+  private static List<TimeRange> remainder(TimeRange whole, List<TimeRange> taken) {
+    List<TimeRange> rest = new ArrayList<>();
+    long from = whole.from();
+    for (TimeRange part : taken) {
+      rest.add(new TimeRange(from, part.from()));
+      from = part.below();
+    }
+    rest.add(new TimeRange(from, whole.below()));
+    rest.removeIf(TimeRange::isEmpty);
+    return rest;
+  }
+
+  /// Divides sorted ranges where they are farthest apart.
+  private static List<List<TimeRange>> scans(List<TimeRange> ranges) {
+    Set<Integer> starts =
+        IntStream.range(1, ranges.size())
+            .boxed()
+            .sorted(Comparator.comparingLong(i -> ranges.get(i - 1).below() - ranges.get(i).from()))
+            .limit(SCANS_MAX - 1)
+            .collect(Collectors.toSet());
+    List<List<TimeRange>> scans = new ArrayList<>();
+    for (int i = 0; i < ranges.size(); i++) {
+      if (i == 0 || starts.contains(i)) {
+        scans.add(new ArrayList<>());
+      }
+      scans.getLast().add(ranges.get(i));
+    }
+    return scans;
+  }
+
+  /// A range that ends at a time, and has the last two values of each series before that time.
+  TimeRange before(long millis, List<StoredSeries> series) throws SQLException {
+    long from = millis;
+    Set<StoredSeries> missing = new HashSet<>(series);
+    for (long distance : DISTANCES) {
+      var range = new TimeRange(Math.max(0, millis - distance), millis);
+      for (long found : search(range, missing, "list_min(max(since, 2))", 2)) {
+        from = Math.min(from, found);
+      }
+    }
+    return new TimeRange(from, millis);
+  }
+
+  /// A range that begins at a time, and has the first value of each series from that time on.
+  TimeRange after(long millis, List<StoredSeries> series) throws SQLException {
+    long below = millis;
+    var later = new TimeRange(millis, TimeRange.ALL.below());
+    Set<StoredSeries> missing = new HashSet<>(series);
+    missing.removeIf(candidate -> !candidate.hasLatestIn(column, later));
+    for (long distance : DISTANCES) {
+      var range = new TimeRange(millis, Math.min(later.below(), millis + distance));
+      for (long found : search(range, missing, "min(time)", 1)) {
+        below = Math.max(below, found + 1);
+      }
+    }
+    return new TimeRange(millis, below);
+  }
+
+  /// Gives a time for each series that has values in a range.
+  ///
+  /// @param missing loses the series that have enough values there
+  private List<Long> search(TimeRange range, Set<StoredSeries> missing, String time, int enough)
+      throws SQLException {
+    List<Long> times = new ArrayList<>();
+    if (!missing.isEmpty()) {
+      Set<Integer> complete = new HashSet<>();
+      database.each(
+          "SELECT series, sum(n), epoch_ns(%s) // 1000000 FROM %s GROUP BY series"
+              .formatted(
+                  time,
+                  table(TIMES, List.of(range), StoredMeasurement.isOneOf(missing), unused -> true)),
+          row -> {
+            times.add(row.getLong(3));
+            if (row.getLong(2) >= enough) {
+              complete.add(row.getInt(1));
+            }
+          });
+      missing.removeIf(series -> complete.contains(series.id));
+    }
+    return times;
+  }
+}

@@ -1,0 +1,217 @@
+package io.relais.plugins.history.query;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.table.Columns;
+import io.relais.plugins.history.table.DatabaseMeasurement;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredSeries;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.PointFilter;
+import io.relais.telemetry.history.Scan;
+import io.relais.telemetry.history.Series;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Translates a [Scan] to the parts of one SQL statement. The SQL text contains only numbers and
+/// generated column names. Strings become [#parameters].
+///
+/// Owner: the query thread.
+final class ScanSql {
+  /// DuckDB needs much time and memory to plan longer lists of literals.
+  private static final int LITERALS_MAX = 100;
+
+  final Scan scan;
+  final StoredMeasurement measurement;
+
+  /// Whether no group has several series. The group key is then the ID of the series.
+  final boolean isGroupedBySeries;
+
+  private record Member(StoredSeries series, int group) {}
+
+  private final Map<Integer, Member> members = new LinkedHashMap<>(); // by the ID of the series
+  private final List<String> parameters = new ArrayList<>();
+  private final Set<Column> filteredFields = new HashSet<>();
+
+  ScanSql(Scan scan) {
+    this.scan = scan;
+    measurement = DatabaseMeasurement.stored(scan.measurement());
+    for (int group = 0; group < scan.groups().size(); group++) {
+      for (Series series : scan.groups().get(group)) {
+        var stored = (StoredSeries) series;
+        members.put(stored.id, new Member(stored, group));
+      }
+    }
+    isGroupedBySeries = scan.groups().stream().allMatch(group -> group.size() <= 1);
+  }
+
+  boolean isEmpty() {
+    return members.isEmpty() || scan.fromNanos() > scan.toNanos() || scan.toNanos() < 0;
+  }
+
+  /// The values for the placeholders in the SQL that this object has returned so far.
+  Object[] parameters() {
+    return parameters.toArray();
+  }
+
+  /// A table of the selected points that have a value in at least one of the fields.
+  String points(List<Column> fields) {
+    return points(fields, List.of());
+  }
+
+  /// @param others further fields that the table has
+  String points(List<Column> fields, List<Column> others) {
+    PointFilter filter = scan.filter();
+    String condition = filter == null ? "" : " AND " + condition(filter);
+    return "(FROM %s WHERE %s AND %s AND (%s)%s)"
+        .formatted(
+            measurement.points(
+                Stream.of(fields, others, filteredFields).flatMap(Collection::stream).toList()),
+            inRange(),
+            inSeries(),
+            fields.stream()
+                .map(field -> Columns.sql(field) + " IS NOT NULL")
+                .collect(joining(" OR ")),
+            condition);
+  }
+
+  /// A table of the selected summaries whose points have expired.
+  String quarters(List<Column> fields) {
+    return "(FROM %s WHERE %s AND %s AND slot IN (%s))"
+        .formatted(
+            measurement.quarters(),
+            inRange(),
+            inSeries(),
+            commaSeparated(fields.stream().map(Column::slot)));
+  }
+
+  String inRange() {
+    return "time >= make_timestamp_ns(%s) AND time <= make_timestamp_ns(%s)"
+        .formatted(clamp(scan.fromNanos()), clamp(scan.toNanos()));
+  }
+
+  /// The whole milliseconds within the range.
+  TimeRange wholeMillis() {
+    return new TimeRange(
+        Math.ceilDiv(clamp(scan.fromNanos()), 1_000_000), (clamp(scan.toNanos()) + 1) / 1_000_000);
+  }
+
+  private static long clamp(long nanos) {
+    return Math.clamp(nanos, 0, TimeUnit.MILLISECONDS.toNanos(TimeRange.ALL.below() - 2));
+  }
+
+  String inSeries() {
+    return inSeries(members.keySet());
+  }
+
+  private static String inSeries(Collection<Integer> ids) {
+    IntSummaryStatistics bounds = ids.stream().mapToInt(id -> id).summaryStatistics();
+    if (bounds.getMax() - bounds.getMin() + 1 == ids.size()) {
+      return "series BETWEEN " + bounds.getMin() + " AND " + bounds.getMax();
+    }
+    return "series IN (%s)"
+        .formatted(
+            ids.size() <= LITERALS_MAX
+                ? commaSeparated(ids.stream())
+                : "SELECT " + unnest(ids.stream()));
+  }
+
+  private static String unnest(Stream<Integer> numbers) {
+    return "unnest('[" + commaSeparated(numbers) + "]'::INTEGER[])";
+  }
+
+  private static String commaSeparated(Stream<Integer> numbers) {
+    return numbers.map(String::valueOf).collect(joining(","));
+  }
+
+  // ---- groups
+
+  /// Adds the column `group_key` to a table that has the column `series`.
+  String withGroupKey(String table) {
+    if (isGroupedBySeries || scan.groups().size() == 1) {
+      return "(SELECT *, %s AS group_key FROM %s)"
+          .formatted(isGroupedBySeries ? "series" : "0", table);
+    }
+    return "(FROM %s JOIN (SELECT %s AS series, %s AS group_key) USING (series))"
+        .formatted(
+            table,
+            unnest(members.keySet().stream()),
+            unnest(members.values().stream().map(Member::group)));
+  }
+
+  int groupOfKey(int groupKey) {
+    return isGroupedBySeries ? groupOfSeries(groupKey) : groupKey;
+  }
+
+  int groupOfSeries(int id) {
+    return requireNonNull(members.get(id)).group;
+  }
+
+  Series series(int id) {
+    return requireNonNull(members.get(id)).series;
+  }
+
+  // ---- conditions on fields
+
+  private String condition(PointFilter filter) {
+    return switch (filter) {
+      case PointFilter.AllOf all -> conditions(all.filters(), " AND ");
+      case PointFilter.AnyOf any -> conditions(any.filters(), " OR ");
+      case PointFilter.InSeries in ->
+          inSeries(in.series().stream().map(series -> ((StoredSeries) series).id).toList());
+      case PointFilter.Comparison(var left, var operator, var right) ->
+          template(operator).formatted(operand(left), operand(right));
+    };
+  }
+
+  private String conditions(List<PointFilter> filters, String separator) {
+    return filters.stream().map(this::condition).collect(joining(separator, "(", ")"));
+  }
+
+  private String operand(PointFilter.Operand operand) {
+    return switch (operand) {
+      case PointFilter.Field field -> {
+        filteredFields.add(field.column());
+        yield Columns.sql(field.column());
+      }
+      case PointFilter.Constant(Long integer) -> "'" + integer + "'::BIGINT";
+      case PointFilter.Constant(Double number) -> "'" + number + "'::DOUBLE";
+      case PointFilter.Constant(Object string) -> {
+        parameters.add((String) string);
+        yield "$" + parameters.size();
+      }
+      case PointFilter.Arithmetic(var left, var operator, var right) ->
+          template(operator).formatted(operand(left), operand(right));
+    };
+  }
+
+  /// No template repeats an operand, because nested expressions would then grow exponentially.
+  private static String template(PointFilter.Operator operator) {
+    return switch (operator) {
+      case ADD -> "(%s + %s)";
+      case SUBTRACT -> "(%s - %s)";
+      case MULTIPLY -> "(%s * %s)";
+      case DIVIDE ->
+          "(%s / list_transform([%s::DOUBLE], lambda d: if(d = 0, 'infinity'::DOUBLE, d))[1])";
+      case MODULO -> "(%s %% list_filter([%s], lambda d: d <> 0)[1])";
+      case EQUAL -> "%s = %s";
+      case NOT_EQUAL -> "%s <> %s";
+      case LESS -> "%s < %s";
+      case LESS_OR_EQUAL -> "%s <= %s";
+      case GREATER -> "%s > %s";
+      case GREATER_OR_EQUAL -> "%s >= %s";
+      case MATCHES -> "regexp_matches(%s, %s)";
+      case NOT_MATCHES -> "NOT regexp_matches(%s, %s)";
+    };
+  }
+}

@@ -1,0 +1,100 @@
+package io.relais.plugins.history.query;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.telemetry.history.Query;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// Says in SQL where the step of a point begins. It spells out the changes of summer time in the
+/// range, so that the database needs no calendar for each row.
+final class Steps {
+  private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long WEEK_NANOS = TimeUnit.DAYS.toNanos(7);
+
+  /// 1970 began three days after a Monday.
+  private static final long MONDAY_NANOS = TimeUnit.DAYS.toNanos(3);
+
+  private final Query query;
+  private final long step;
+  private final ZoneOffset first;
+  private final List<ZoneOffsetTransition> changes = new ArrayList<>();
+
+  Steps(Query query) {
+    this.query = query;
+    step = TimeUnit.MILLISECONDS.toNanos(query.stepMillis());
+    ZoneRules rules = requireNonNullElse(query.zone(), ZoneOffset.UTC).getRules();
+    long margin = query.stepMonths() > 0 ? 3 * TimeRange.DAY : TimeRange.HOUR; // months differ
+    Instant from =
+        Instant.ofEpochMilli(Math.max(0, query.fromMillis() - query.stepMillis() - margin));
+    first = rules.getOffset(from);
+    // Short steps keep one offset, so that the hour that comes twice has its own steps.
+    for (ZoneOffsetTransition change = step > HOUR_NANOS ? rules.nextTransition(from) : null;
+        change != null && change.getInstant().toEpochMilli() < query.belowMillis();
+        change = rules.nextTransition(change.getInstant())) {
+      changes.add(change);
+    }
+  }
+
+  /// The beginning of the step of the column `time`, in nanoseconds of local time.
+  String local() {
+    String local = "epoch_ns(time) + " + offset("epoch_ns(time)", false);
+    if (query.stepMonths() > 0) {
+      return "epoch_ns(time_bucket(to_months(%s), make_timestamp((%s) // 1000)))"
+          .formatted(query.stepMonths(), local);
+    }
+    long shift = query.zone() != null && step % WEEK_NANOS == 0 ? MONDAY_NANOS : 0;
+    return "(%1$s + %2$s) // %3$s * %3$s - %2$s".formatted(local, shift, step);
+  }
+
+  /// The beginning of the step after a result of [#local], also in local time.
+  String next(String column) {
+    return query.stepMonths() > 0
+        ? "epoch_ns(make_timestamp(%s // 1000) + to_months(%s))"
+            .formatted(column, query.stepMonths())
+        : "(%s + %s)".formatted(column, step);
+  }
+
+  /// Whether each bucket of this size lies within one step.
+  boolean consistOf(long bucketMillis) {
+    long bucket = TimeUnit.MILLISECONDS.toNanos(bucketMillis);
+    return (query.stepMonths() > 0 || step % bucket == 0)
+        && nanos(first) % bucket == 0
+        && changes.stream()
+            .allMatch(
+                change ->
+                    nanos(change.getOffsetAfter()) % bucket == 0
+                        && change.getInstant().toEpochMilli() % bucketMillis == 0);
+  }
+
+  /// Takes a result of [#local] back to UTC.
+  String utc(String column) {
+    return column + " - (" + offset(column, true) + ")";
+  }
+
+  private String offset(String nanos, boolean isLocal) {
+    var cases = new StringBuilder();
+    ZoneOffset last = first;
+    for (ZoneOffsetTransition change : changes) {
+      long ahead = isLocal ? Math.max(nanos(last), nanos(change.getOffsetAfter())) : 0;
+      cases.append(
+          " WHEN %s < %s THEN %s"
+              .formatted(
+                  nanos, TimeUnit.SECONDS.toNanos(change.toEpochSecond()) + ahead, nanos(last)));
+      last = change.getOffsetAfter();
+    }
+    return cases.isEmpty()
+        ? Long.toString(nanos(last))
+        : "CASE" + cases + " ELSE " + nanos(last) + " END";
+  }
+
+  private static long nanos(ZoneOffset offset) {
+    return TimeUnit.SECONDS.toNanos(offset.getTotalSeconds());
+  }
+}

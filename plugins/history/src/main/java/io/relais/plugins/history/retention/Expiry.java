@@ -1,0 +1,232 @@
+package io.relais.plugins.history.retention;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.summary.Quarters;
+import io.relais.plugins.history.summary.SummaryCache;
+import io.relais.plugins.history.table.LatestValues;
+import io.relais.plugins.history.table.Row;
+import io.relais.plugins.history.table.Slice;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.PendingDeletion;
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Deletes the data of one measurement that is older than its [Retention], and turns points into
+/// [Quarters] first if those are kept longer. Each step is one short transaction that leaves the
+/// tables consistent, so new points can be written between steps, and a restart loses no progress.
+///
+/// Owner: the writer of the history. Any thread may call [#knownPending] and [#hasCounted].
+public final class Expiry {
+  /// A step can be this large to keep a quarter of an hour in one piece.
+  private static final long QUARTER_VALUES_MAX = 10 * Slice.VALUES;
+
+  /// A batch with this many expired points is taken for a part of an import.
+  private static final int IMPORTED_POINTS_MIN = 100;
+
+  private static final long PAUSE_MILLIS = 10_000;
+
+  /// A device that keeps sending old points must not stop the expiry.
+  private static final long PAUSES_MILLIS_MAX = TimeRange.HOUR;
+
+  /// The first times that stay.
+  private record Cutoff(long points, long summaries) {
+    static Cutoff of(RetentionPolicy keeping, long nowMillis) {
+      return new Cutoff(
+          oldest(nowMillis, keeping.pointMillis()), oldest(nowMillis, keeping.summaryMillis()));
+    }
+
+    /// Moves once an hour, or more often if the retention is short.
+    private static long oldest(long nowMillis, long retentionMillis) {
+      long unit = TimeRange.MINUTE;
+      if (retentionMillis >= 10 * TimeRange.QUARTER) {
+        unit = retentionMillis >= 10 * TimeRange.HOUR ? TimeRange.HOUR : TimeRange.QUARTER;
+      }
+      return TimeRange.floor(Math.max(0, nowMillis - retentionMillis), unit);
+    }
+  }
+
+  /// Everything that a [PendingDeletion] depends on.
+  private record Delay(Cutoff current, Cutoff wanted, @Nullable Long dueMillis) {}
+
+  private final Database database;
+  private final StoredMeasurement measurement;
+  private final Retention retention;
+  private final LatestValues latest;
+  private final SummaryCache cache;
+  private final Database.Work removeEmptySeries;
+  private @Nullable Cutoff finished;
+  private long doneBelowMillis; // in the current round
+  private long pausedUntilSteadyMillis = Long.MIN_VALUE;
+  private long pauseLimitMillis = Long.MAX_VALUE;
+  private @Nullable Delay counted;
+  private volatile @Nullable RetentionPolicy countedRetention;
+  private volatile @Nullable PendingDeletion pending;
+
+  public Expiry(
+      Database database,
+      StoredMeasurement measurement,
+      Retention retention,
+      LatestValues latest,
+      SummaryCache cache,
+      Database.Work removeEmptySeries) {
+    this.database = database;
+    this.measurement = measurement;
+    this.retention = retention;
+    this.latest = latest;
+    this.cache = cache;
+    this.removeEmptySeries = removeEmptySeries;
+  }
+
+  /// Waits for the end of an import of old points. Its later batches would otherwise meet summaries
+  /// of its earlier ones, and count as repeats or delete those summaries.
+  public void onWriting(List<Row> rows, RetentionClock clock) {
+    RetentionPolicy keeping = retention.current();
+    if (keeping.hasLastingSummaries()) {
+      var expired = new TimeRange(0, Cutoff.of(keeping, clock.millis()).points);
+      if (rows.stream().filter(row -> expired.containsNanos(row.point().timeNanos())).count()
+          >= IMPORTED_POINTS_MIN) {
+        long now = clock.steadyMillis();
+        pauseLimitMillis = Math.min(pauseLimitMillis, now + PAUSES_MILLIS_MAX);
+        pausedUntilSteadyMillis = Math.min(pauseLimitMillis, now + PAUSE_MILLIS);
+        finished = null;
+      }
+    }
+  }
+
+  /// @return false if there was nothing to do
+  public boolean step(RetentionClock clock) throws SQLException {
+    Cutoff cutoff = Cutoff.of(retention.current(), clock.millis());
+    if (cutoff.equals(finished) || clock.steadyMillis() < pausedUntilSteadyMillis) {
+      return false;
+    }
+    Slice slice = nextSlice(new TimeRange(doneBelowMillis, cutoff.points), cutoff);
+    if (slice != null) {
+      database.inTransaction(() -> expire(slice.range(), cutoff));
+      doneBelowMillis = slice.range().below();
+    } else if (doneBelowMillis > 0) {
+      doneBelowMillis = 0; // an import may have added older points meanwhile
+    } else {
+      finish(cutoff);
+      finished = cutoff;
+      pauseLimitMillis = Long.MAX_VALUE;
+    }
+    return true;
+  }
+
+  private @Nullable Slice nextSlice(TimeRange expired, Cutoff cutoff) throws SQLException {
+    if (cutoff.summaries >= cutoff.points) {
+      return Slice.first(database, measurement, expired, 20 * Slice.VALUES); // deleting is quick
+    }
+    Slice slice = Slice.first(database, measurement, expired, Slice.VALUES);
+    if (slice == null) {
+      return null;
+    }
+    long quarterEnd =
+        Math.min(expired.below(), TimeRange.ceil(slice.range().below(), TimeRange.QUARTER));
+    return quarterEnd == slice.range().below()
+        ? slice
+        : Slice.first(
+            database, measurement, new TimeRange(expired.from(), quarterEnd), QUARTER_VALUES_MAX);
+  }
+
+  private void expire(TimeRange range, Cutoff cutoff) throws SQLException {
+    var summarized = new TimeRange(Math.max(range.from(), cutoff.summaries), range.below());
+    if (!summarized.isEmpty()) {
+      Quarters.add(database, measurement, summarized);
+      // After a start, the latest values of the newest chunk are read from its points.
+      if (measurement.series.values().stream()
+          .flatMap(series -> series.values().stream())
+          .anyMatch(value -> summarized.containsNanos(value.timeNanos()))) {
+        latest.store();
+      }
+    }
+    measurement.delete(database, measurement.tables.points(), range.sql());
+    cache.onDeleted(range, "true");
+  }
+
+  private void finish(Cutoff cutoff) throws SQLException {
+    var withoutPoints = new TimeRange(0, cutoff.points);
+    var withoutSummaries = new TimeRange(0, cutoff.summaries);
+    database.inTransaction(
+        () -> {
+          measurement.delete(database, measurement.tables.quarters(), withoutSummaries.sql());
+          database.run(
+              "DELETE FROM relais.gaps WHERE measurement = ? AND to_millis < ?",
+              measurement.id,
+              cutoff.summaries);
+          latest.repair(
+              measurement.series.values(),
+              column -> column.kind() == Column.Kind.TEXT ? withoutPoints : withoutSummaries);
+        });
+    removeEmptySeries.run();
+  }
+
+  public @Nullable PendingDeletion knownPending() {
+    return pending;
+  }
+
+  /// Whether [#knownPending] takes this retention into account.
+  ///
+  /// @param ofRule null: the measurement has no rule
+  public boolean hasCounted(@Nullable RetentionPolicy ofRule) {
+    RetentionPolicy policy = countedRetention;
+    return policy != null && (ofRule == null || ofRule.equals(policy));
+  }
+
+  /// Counts what only a delay keeps, if the cutoffs have moved since the last time.
+  public void countPending(RetentionClock clock) throws SQLException {
+    boolean isOfClock = clock.needsConfirmation();
+    Long due = isOfClock ? null : retention.dueMillis();
+    if (isOfClock || due != null) {
+      var delay =
+          new Delay(
+              Cutoff.of(retention.current(), clock.millis()),
+              Cutoff.of(retention.wanted(), isOfClock ? clock.wallMillis() : clock.millis()),
+              due);
+      if (!delay.equals(counted)) {
+        counted = delay;
+        pending =
+            count(delay, due == null ? null : due + clock.wallMillis() - clock.latestMillis());
+      }
+    } else {
+      counted = null;
+      pending = null;
+    }
+    countedRetention = retention.wanted();
+  }
+
+  private @Nullable PendingDeletion count(Delay delay, @Nullable Long dueMillis)
+      throws SQLException {
+    Cutoff wanted = delay.wanted;
+    record Found(long points, long summaries, long fromMillis) {}
+    Found found =
+        database.read(
+"""
+SELECT count(*) FILTER (WHERE is_point), count(*) FILTER (WHERE NOT is_point), epoch_ns(min(since)) // 1000000
+FROM (SELECT true AS is_point, time AS since FROM %s WHERE %s UNION ALL SELECT false, since FROM %s WHERE %s)
+"""
+                .formatted(
+                    measurement.points(List.of()),
+                    new TimeRange(delay.current.points, wanted.points).sql(),
+                    measurement.quarters(),
+                    new TimeRange(delay.current.summaries, wanted.summaries).sql()),
+            row ->
+                row.next()
+                    ? new Found(row.getLong(1), row.getLong(2), row.getLong(3))
+                    : new Found(0, 0, 0));
+    if (found.points + found.summaries == 0) {
+      return null;
+    }
+    return new PendingDeletion(
+        measurement.name(),
+        found.points,
+        found.summaries,
+        found.fromMillis >= wanted.summaries,
+        found.fromMillis,
+        found.points > 0 ? wanted.points : wanted.summaries,
+        dueMillis);
+  }
+}

@@ -1,0 +1,118 @@
+package io.relais.plugins.history.retention;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.TimeRange;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/// How long a measurement keeps its data. If the retention becomes shorter, the previous one still
+/// applies for [#DELAY_MILLIS], so that a mistake can be undone.
+///
+/// Owner: the writer of the history.
+public final class Retention {
+  static final long DELAY_MILLIS = 7 * TimeRange.DAY;
+
+  private record Hold(long pointMillis, long summaryMillis, long untilMillis) {}
+
+  private final Database database;
+  private final int measurement;
+  private RetentionPolicy wanted;
+  private @Nullable Hold hold;
+
+  /// @param row of `relais.measurements`, with its summary retention and its hold
+  public Retention(Database database, ResultSet row) throws SQLException {
+    this.database = database;
+    measurement = row.getInt("id");
+    long points = row.getLong("retention_millis");
+    wanted = new RetentionPolicy(points, Math.max(points, row.getLong("millis")), false, false);
+    if (row.getObject("until_millis") != null) {
+      hold =
+          new Hold(
+              row.getLong("point_millis"),
+              row.getLong("summary_millis"),
+              row.getLong("until_millis"));
+    }
+  }
+
+  /// What the rule says.
+  public RetentionPolicy wanted() {
+    return wanted;
+  }
+
+  /// What applies now.
+  public RetentionPolicy current() {
+    return hold == null
+        ? wanted
+        : new RetentionPolicy(
+            Math.max(wanted.pointMillis(), hold.pointMillis),
+            Math.max(wanted.summaryMillis(), hold.summaryMillis),
+            wanted.repeatsValues(),
+            wanted.isDatabase());
+  }
+
+  /// When the wanted retention begins to apply; null: it applies already.
+  @Nullable Long dueMillis() {
+    return hold == null ? null : hold.untilMillis;
+  }
+
+  public void change(RetentionPolicy next, long nowMillis, boolean hasData) throws SQLException {
+    RetentionPolicy before = wanted;
+    RetentionPolicy current = current();
+    wanted = next;
+    if (next.pointMillis() == before.pointMillis()
+        && next.summaryMillis() == before.summaryMillis()) {
+      return;
+    }
+    if (!hasData || !next.isShorterThan(current)) {
+      hold = null;
+    } else if (next.isShorterThan(before)) {
+      hold = new Hold(current.pointMillis(), current.summaryMillis(), nowMillis + DELAY_MILLIS);
+    }
+    store();
+  }
+
+  public void endHoldIfDue(RetentionClock clock) throws SQLException {
+    long nowMillis = clock.latestMillis();
+    if (hold != null && clock.hasReached(hold.untilMillis)) {
+      endHold();
+    } else if (hold != null && hold.untilMillis - nowMillis > 2 * DELAY_MILLIS) {
+      // The clock was wrong when the hold began.
+      hold = new Hold(hold.pointMillis, hold.summaryMillis, nowMillis + DELAY_MILLIS);
+      store();
+    }
+  }
+
+  public void endHold() throws SQLException {
+    if (hold != null) {
+      hold = null;
+      store();
+    }
+  }
+
+  private void store() throws SQLException {
+    database.inTransaction(
+        () -> {
+          database.run(
+              "UPDATE relais.measurements SET retention_millis = ? WHERE id = ?",
+              wanted.pointMillis(),
+              measurement);
+          database.run("DELETE FROM relais.summary_retentions WHERE measurement = ?", measurement);
+          if (wanted.summaryMillis() > wanted.pointMillis()) {
+            database.run(
+                "INSERT INTO relais.summary_retentions VALUES (?, ?)",
+                measurement,
+                wanted.summaryMillis());
+          }
+          database.run("DELETE FROM relais.retention_holds WHERE measurement = ?", measurement);
+          if (hold != null) {
+            database.run(
+                "INSERT INTO relais.retention_holds VALUES (?, ?, ?, ?)",
+                measurement,
+                hold.pointMillis,
+                hold.summaryMillis,
+                hold.untilMillis);
+          }
+        });
+  }
+}

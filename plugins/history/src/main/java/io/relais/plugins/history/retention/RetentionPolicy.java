@@ -1,0 +1,16 @@
+package io.relais.plugins.history.retention;
+
+/// What a rule says about its measurement.
+///
+/// @param summaryMillis how long summaries stay, which is at least as long as the points
+/// @param repeatsValues see `DuplicatePointFilter`
+public record RetentionPolicy(
+    long pointMillis, long summaryMillis, boolean repeatsValues, boolean isDatabase) {
+  boolean isShorterThan(RetentionPolicy other) {
+    return pointMillis < other.pointMillis || summaryMillis < other.summaryMillis;
+  }
+
+  boolean hasLastingSummaries() {
+    return summaryMillis > pointMillis;
+  }
+}

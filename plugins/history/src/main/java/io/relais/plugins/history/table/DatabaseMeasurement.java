@@ -1,0 +1,93 @@
+package io.relais.plugins.history.table;
+
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.rule.Rule;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The series of a database that belong to one InfluxDB measurement, with the tags and fields that
+/// they have.
+///
+/// Owner: one query or one check of a write.
+public final class DatabaseMeasurement implements Measurement {
+  private final StoredMeasurement database;
+  private final String name;
+  private final List<StoredSeries> members = new ArrayList<>();
+  private @Nullable NavigableMap<String, Series> series;
+  private @Nullable List<Column> columns;
+
+  private DatabaseMeasurement(StoredMeasurement database, String name) {
+    this.database = database;
+    this.name = name;
+  }
+
+  /// By name.
+  public static Map<String, DatabaseMeasurement> allIn(StoredMeasurement database) {
+    Map<String, DatabaseMeasurement> found = new HashMap<>();
+    for (StoredSeries series : database.series.values()) {
+      String name = Series.tag(series.key(), Rule.MEASUREMENT_TAG);
+      if (name != null) {
+        found
+            .computeIfAbsent(name, unused -> new DatabaseMeasurement(database, name))
+            .members
+            .add(series);
+      }
+    }
+    return found;
+  }
+
+  /// Where the points of a measurement are, whether it belongs to a database or not.
+  public static StoredMeasurement stored(Measurement measurement) {
+    return measurement instanceof DatabaseMeasurement part
+        ? part.database
+        : (StoredMeasurement) measurement;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public NavigableMap<String, Series> series() {
+    if (series == null) {
+      series = new TreeMap<>();
+      for (StoredSeries member : members) {
+        series.put(member.key(), member);
+      }
+    }
+    return series;
+  }
+
+  @Override
+  public List<Column> columns(Column.Kind kind) {
+    if (columns == null) {
+      Set<String> tags = new HashSet<>();
+      var slots = new BitSet();
+      for (StoredSeries member : members) {
+        tags.addAll(member.tags().keySet());
+        member.values().forEach(value -> slots.set(value.column().slot()));
+      }
+      tags.remove(Rule.MEASUREMENT_TAG);
+      columns =
+          database.columns().stream()
+              .filter(
+                  column ->
+                      column.kind() == Column.Kind.TAG
+                          ? tags.contains(column.name())
+                          : slots.get(column.slot()))
+              .toList();
+    }
+    return columns.stream().filter(column -> column.kind() == kind).toList();
+  }
+}

@@ -1,0 +1,125 @@
+package io.relais.plugins.history.table;
+
+import static java.util.stream.Collectors.joining;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Column;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.duckdb.DuckDBAppender;
+
+/// SQL for the three map columns in which a database keeps most of its fields, by slot.
+///
+/// A database has hundreds of fields, of which each point has a few. With a column for each, DuckDB
+/// would process and log every missing value, which takes kilobytes per point.
+///
+/// `numbers` has every number, so a field can change from integer to float without a rewrite.
+/// `integers` has only the integers that a double cannot hold exactly. A map without entries is
+/// NULL.
+///
+/// Owner of an instance, which collects the values of a row: the writer of the history.
+public final class FieldMaps {
+  static final String NUMBERS = "numbers";
+  static final String TEXTS = "texts";
+  static final String NAMES = "numbers, integers, texts";
+
+  private static final long EXACT_MAX = 1L << 53;
+
+  private final Map<Short, Double> numbers = new LinkedHashMap<>();
+  private final Map<Short, Long> integers = new LinkedHashMap<>();
+  private final Map<Short, String> texts = new LinkedHashMap<>();
+
+  /// Adds a value to the current row.
+  public void put(Column column, Point.Field field, boolean isInteger) {
+    short slot = (short) column.slot();
+    if (field.text() != null) {
+      texts.put(slot, field.text());
+      return;
+    }
+    numbers.put(slot, field.number());
+    if (isInteger && Math.abs(field.number()) >= (double) EXACT_MAX) {
+      integers.put(slot, Columns.integer(field));
+    }
+  }
+
+  /// Appends the maps of the current row, and begins the next row.
+  public void appendTo(DuckDBAppender to) throws SQLException {
+    append(to, numbers);
+    append(to, integers);
+    append(to, texts);
+  }
+
+  private static void append(DuckDBAppender to, Map<Short, ?> values) throws SQLException {
+    if (values.isEmpty()) {
+      to.appendNull();
+    } else {
+      to.append(values);
+      values.clear();
+    }
+  }
+
+  static void addTo(Database database, String table) throws SQLException {
+    for (String column :
+        List.of(
+            "numbers MAP(SMALLINT, DOUBLE)",
+            "integers MAP(SMALLINT, BIGINT)",
+            "texts MAP(SMALLINT, VARCHAR)")) {
+      database.run("ALTER TABLE " + table + " ADD COLUMN " + column);
+    }
+  }
+
+  /// The value of a field, or NULL.
+  static String value(Column field, boolean isInteger) {
+    String key = "[" + field.slot() + "::SMALLINT]";
+    if (field.kind() == Column.Kind.TEXT) {
+      return TEXTS + key;
+    }
+    return isInteger
+        ? "coalesce(integers%1$s, try_cast(numbers%1$s AS BIGINT))".formatted(key)
+        : NUMBERS + key;
+  }
+
+  /// Columns with a row for each entry of a map, named `slot` and `v`.
+  static String entries(String map) {
+    return "unnest(map_keys(%1$s))::INTEGER AS slot, unnest(map_values(%1$s)) AS v".formatted(map);
+  }
+
+  /// A condition for the rows that have at least one of the fields.
+  static String hasAny(List<Column> fields) {
+    return "coalesce(list_has_any(list_concat(map_keys(numbers), map_keys(texts)), %s), false)"
+        .formatted(slots(fields));
+  }
+
+  /// Assignments for an UPDATE that removes the values of the fields.
+  static String clear(List<Column> fields) {
+    return Stream.of(NAMES.split(", ", -1))
+        .map(
+            map ->
+                "%1$s = map_from_entries(list_filter(map_entries(%1$s), lambda e: NOT list_contains(%2$s, e.key)))"
+                    .formatted(map, slots(fields)))
+        .collect(joining(", "));
+  }
+
+  private static String slots(List<Column> fields) {
+    return "'" + fields.stream().map(Column::slot).toList() + "'::SMALLINT[]";
+  }
+
+  /// Reads the columns of [#NAMES] from a row.
+  ///
+  /// @param first the index of the first of these columns
+  /// @return the values by slot. An integer is a `Double` if that is exact
+  static Map<Integer, Object> read(ResultSet row, int first) throws SQLException {
+    Map<Integer, Object> values = new LinkedHashMap<>();
+    for (int index = first; index < first + 3; index++) {
+      if (row.getObject(index) instanceof Map<?, ?> map) {
+        map.forEach((slot, value) -> values.put(((Number) slot).intValue(), value));
+      }
+    }
+    return values;
+  }
+}

@@ -1,0 +1,51 @@
+package io.relais.plugins.history.table;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.telemetry.history.Column;
+import java.sql.SQLException;
+import java.util.List;
+
+/// The summaries of version 1.1.0: one for each minute of each full chunk of points. They take the
+/// place of the `SummaryCache` until the upgrade of a cluster is finalized, so that a node can
+/// still go back to that version.
+public final class MinuteSummaries {
+  static final String COLUMNS =
+      "slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER, newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE";
+
+  private MinuteSummaries() {}
+
+  public static void add(Database database, StoredMeasurement measurement, int chunk)
+      throws SQLException {
+    for (Column column : measurement.columns(Column.Kind.NUMBER)) {
+      // A value that equals the last one is left out, so a minute with one point is small.
+      database.run(
+"""
+INSERT INTO %s
+SELECT %s, series, max(time), count(*), arg_max(v, time) AS newest,
+  nullif(sum(v), newest), nullif(min(v), newest), nullif(max(v), newest)%s
+FROM (SELECT series, time, %s AS v FROM %s WHERE chunk = ?)
+WHERE v IS NOT NULL GROUP BY series, epoch_ns(time) // 60000000000 ORDER BY 2, 3
+"""
+              .formatted(
+                  measurement.tables.cache(),
+                  column.slot(),
+                  measurement.andOwner(),
+                  Columns.sql(column),
+                  measurement.points(List.of(column))),
+          chunk);
+    }
+  }
+
+  /// A statement with the summaries that meet a condition. See `Readings.totals`.
+  public static String select(StoredMeasurement measurement, String condition) {
+    return "SELECT series, time, n, newest, coalesce(total, newest) AS total, coalesce(low, newest) AS low, coalesce(high, newest) AS high FROM %s WHERE %s"
+        .formatted(measurement.cache(), condition);
+  }
+
+  /// A condition for the points that have no summaries yet.
+  public static String inNewestChunk(Database database, StoredMeasurement measurement)
+      throws SQLException {
+    return "chunk = "
+        + database.number("SELECT chunk FROM relais.measurements WHERE id = " + measurement.id, 0);
+  }
+}

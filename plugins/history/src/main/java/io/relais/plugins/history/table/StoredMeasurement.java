@@ -1,0 +1,277 @@
+package io.relais.plugins.history.table;
+
+import static java.util.stream.Collectors.joining;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Measurement;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.TagFilter;
+import io.relais.telemetry.history.ValueType;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The columns and series of one rule's points. `MeasurementWriter` describes how they are stored.
+///
+/// Owner: the writer of the history. Any thread may read.
+public final class StoredMeasurement implements Measurement {
+  private static final int GROUP_SIZE = 5_000;
+
+  public final int id;
+  public final Tables tables;
+
+  /// The estimated heap usage of the series. Other threads may read an outdated value.
+  public long heapBytes;
+
+  /// Changed only by [#add] and [#remove].
+  public final NavigableMap<String, StoredSeries> series = new ConcurrentSkipListMap<>();
+
+  /// Keys share long prefixes, which makes a search in the sorted map slow.
+  private final Map<String, StoredSeries> seriesByKey = new ConcurrentHashMap<>();
+
+  private final String name;
+  private volatile List<Column> columns = List.of();
+
+  private volatile Set<Column> integers = Set.of();
+  private volatile Set<Column> booleans = Set.of();
+  private volatile Map<String, Column> numbers = Map.of();
+  private volatile Map<String, Column> texts = Map.of();
+  private final AtomicReference<@Nullable Boolean> hasQuarters =
+      new AtomicReference<>(); // null: unknown
+
+  public StoredMeasurement(int id, String name, Tables tables) {
+    this.tables = tables;
+    this.id = id;
+    this.name = name;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public NavigableMap<String, Series> series() {
+    return Collections.unmodifiableNavigableMap(series);
+  }
+
+  @Override
+  public List<Column> columns(Column.Kind kind) {
+    return columns.stream().filter(one -> one.kind() == kind).toList();
+  }
+
+  public @Nullable StoredSeries find(String key) {
+    return seriesByKey.get(key);
+  }
+
+  public void add(StoredSeries added) {
+    series.put(added.key(), added);
+    seriesByKey.put(added.key(), added);
+  }
+
+  public void remove(StoredSeries ended) {
+    series.remove(ended.key());
+    seriesByKey.remove(ended.key());
+  }
+
+  public List<Column> columns() {
+    return columns;
+  }
+
+  /// In the order of the table.
+  public List<Column> fields() {
+    return columns.stream().filter(one -> one.kind() != Column.Kind.TAG).toList();
+  }
+
+  /// @param kind of a field
+  public @Nullable Column column(Column.Kind kind, String field) {
+    return (kind == Column.Kind.NUMBER ? numbers : texts).get(field);
+  }
+
+  private static Map<String, Column> byName(List<Column> all, Column.Kind kind) {
+    return all.stream()
+        .filter(one -> one.kind() == kind)
+        .collect(Collectors.toMap(Column::name, one -> one));
+  }
+
+  /// How many columns count in the [CardinalityBudget].
+  int budgetedColumns() {
+    if (tables.isShared) {
+      return 0;
+    }
+    return tables.hasMaps() ? tables.fieldColumns() : columns.size();
+  }
+
+  void setColumns(List<Column> all, Predicate<Column> isInteger, Predicate<Column> isBoolean) {
+    booleans = all.stream().filter(isBoolean).collect(Collectors.toUnmodifiableSet());
+    numbers = byName(all, Column.Kind.NUMBER);
+    texts = byName(all, Column.Kind.TEXT);
+    integers = all.stream().filter(isInteger).collect(Collectors.toUnmodifiableSet());
+    columns = List.copyOf(all);
+  }
+
+  public boolean hasOnlyBooleans(Column field) {
+    return booleans.contains(field);
+  }
+
+  public ValueType typeOf(Column field) {
+    if (field.kind() != Column.Kind.NUMBER) {
+      return ValueType.STRING;
+    }
+    return integers.contains(field) ? ValueType.INTEGER : ValueType.FLOAT;
+  }
+
+  /// Its points, to read from. The columns are `time`, `series`, `chunk`, and [Columns#sql] of at
+  /// least these fields.
+  public String points(Collection<Column> fields) {
+    return points(fields, integers::contains);
+  }
+
+  String points(Collection<Column> fields, Predicate<Column> isInteger) {
+    if (!tables.isShared && !tables.hasMaps()) {
+      return tables.points();
+    }
+    return fields.stream()
+        .filter(one -> one.kind() != Column.Kind.TAG)
+        .distinct()
+        .map(one -> ", " + tables.column(one, isInteger.test(one)) + " AS " + Columns.sql(one))
+        .collect(
+            joining(
+                "",
+                "(SELECT time, series, chunk",
+                " FROM %s WHERE %s)".formatted(tables.points(), isOwn())));
+  }
+
+  /// Tables with the columns `slot`, `series`, `time` and `v`, which together have all numbers in a
+  /// range. If there are [FieldMaps], the last table is theirs.
+  public List<String> numbers(TimeRange range) {
+    List<String> found = new ArrayList<>();
+    for (Column field : columns(Column.Kind.NUMBER)) {
+      if (!tables.isMapped(field)) {
+        found.add(
+            "(SELECT %1$s AS slot, series, time, %2$s::DOUBLE AS v FROM %3$s WHERE %4$s AND %2$s IS NOT NULL)"
+                .formatted(field.slot(), Columns.sql(field), points(List.of(field)), range.sql()));
+      }
+    }
+    if (tables.hasMaps()) {
+      found.add(
+          "(SELECT series, time, %s FROM %s WHERE %s)"
+              .formatted(FieldMaps.entries(FieldMaps.NUMBERS), tables.points(), range.sql()));
+    }
+    return found;
+  }
+
+  /// The number of points that meet a condition on the table of points.
+  public long count(Database database, String condition) throws SQLException {
+    return database.number(
+        "SELECT count(*) FROM %s WHERE %s AND %s".formatted(tables.points(), isOwn(), condition),
+        0);
+  }
+
+  /// About how many values the points in a range have, for the size of a [Slice].
+  long countValues(Database database, TimeRange range, long points) throws SQLException {
+    if (!tables.hasMaps()) {
+      return points * Math.max(1, fields().size());
+    }
+    return points * Math.max(1, tables.fieldColumns())
+        + database.number(
+            "SELECT sum(cardinality(%s))::BIGINT FROM %s WHERE %s"
+                .formatted(FieldMaps.NUMBERS, tables.points(), range.sql()),
+            0);
+  }
+
+  public String cache() {
+    return own(tables.cache());
+  }
+
+  public String quarters() {
+    return own(tables.quarters());
+  }
+
+  /// Spares most queries a statement, because few measurements have `Quarters`.
+  public boolean mayHaveQuarters(Database database) throws SQLException {
+    if (hasQuarters.get() == null) {
+      hasQuarters.compareAndSet(
+          null, database.number("SELECT 1 FROM " + quarters() + " LIMIT 1", 0) > 0);
+    }
+    return Boolean.TRUE.equals(hasQuarters.get());
+  }
+
+  /// Call this before the transaction that adds quarters commits.
+  public void onQuartersAdded() {
+    hasQuarters.set(true);
+  }
+
+  private String own(String table) {
+    return tables.isShared ? "(SELECT * FROM %s WHERE owner = %s)".formatted(table, id) : table;
+  }
+
+  /// Ends the values of a new summary.
+  String andOwner() {
+    return tables.isShared ? ", " + id + " AS owner" : "";
+  }
+
+  public void delete(Database database, String table, String condition) throws SQLException {
+    database.delete(table, condition + " AND " + isOwn());
+  }
+
+  /// A condition for the rows of this measurement in its tables.
+  public String isOwn() {
+    return tables.isShared ? "owner = " + id : "true";
+  }
+
+  public List<StoredSeries> series(TagFilter filter) {
+    return series.values().stream().filter(filter::matches).toList();
+  }
+
+  /// Follows a table with the column `series`, and adds what [Columns#sql] needs for tags.
+  public String withTags() {
+    return " JOIN relais.series s ON s.measurement = " + id + " AND s.id = series";
+  }
+
+  /// The points as users see them: time, tags and fields.
+  public String select(List<Column> shown, String from) {
+    String list =
+        shown.stream()
+            .sorted(Comparator.comparing(one -> one.kind() != Column.Kind.TAG))
+            .map(one -> ", " + Columns.labeled(one))
+            .collect(Collectors.joining());
+    return "SELECT time" + list + " FROM " + from + withTags();
+  }
+
+  /// Divides series into groups for one statement each. A longer list needs much memory.
+  public static List<List<StoredSeries>> inGroups(List<StoredSeries> series) {
+    List<List<StoredSeries>> groups = new ArrayList<>();
+    for (int from = 0; from < series.size(); from += GROUP_SIZE) {
+      groups.add(series.subList(from, Math.min(series.size(), from + GROUP_SIZE)));
+    }
+    return groups;
+  }
+
+  /// A condition on the column `series`.
+  public static String isOneOf(Collection<StoredSeries> some) {
+    return "series IN " + ids(some);
+  }
+
+  public static String ids(Collection<StoredSeries> some) {
+    return some.isEmpty()
+        ? "(NULL)"
+        : some.stream()
+            .map(one -> Integer.toString(one.id))
+            .collect(Collectors.joining(",", "(", ")"));
+  }
+}

@@ -1,0 +1,120 @@
+package io.relais.plugins.history.table;
+
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.server.config.Value;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Series;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The tags that some points share, and the newest value of each field.
+///
+/// Owner: the writer of the history. Any thread may read.
+public final class StoredSeries implements Series {
+  public static final int TEXT_CHARS_MAX = 100;
+
+  public final int id;
+  private final String key;
+  private long newestNanos; // only for the writer
+  private volatile @Nullable Value[] latest = new Value[0]; // by slot
+
+  public StoredSeries(int id, String key) {
+    this.id = id;
+    this.key = key;
+  }
+
+  @Override
+  public String key() {
+    return key;
+  }
+
+  @Override
+  public SortedMap<String, String> tags() {
+    return Series.tags(key);
+  }
+
+  @Override
+  public List<Value> latest() {
+    Map<String, Value> byField = new TreeMap<>();
+    for (Value value : values()) {
+      byField.merge(value.column().name(), value, (a, b) -> a.timeNanos() > b.timeNanos() ? a : b);
+    }
+    return List.copyOf(byField.values());
+  }
+
+  /// One value for each column.
+  public List<Value> values() {
+    return Arrays.stream(latest).filter(Objects::nonNull).toList();
+  }
+
+  public @Nullable Value latest(Column column) {
+    @Nullable Value[] all = latest;
+    return column.slot() < all.length ? all[column.slot()] : null;
+  }
+
+  public boolean has(@Nullable Column column) {
+    @Nullable Value[] all = latest;
+    return column != null && column.slot() < all.length && all[column.slot()] != null;
+  }
+
+  /// Whether it may have a point with this time.
+  public boolean reaches(long timeNanos) {
+    return timeNanos <= newestNanos;
+  }
+
+  /// Takes a value, unless it knows a newer one.
+  ///
+  /// @param futureNanos a known value after this time comes from a wrong clock, and is replaced
+  /// @return about how much more heap the series needs
+  public int see(
+      Column column, long timeNanos, double number, @Nullable String text, long futureNanos) {
+    newestNanos = Math.max(newestNanos, timeNanos);
+    int slot = column.slot();
+    @Nullable Value[] all = latest;
+    int added = Math.max(0, slot + 1 - all.length);
+    if (added > 0) {
+      all = Arrays.copyOf(all, slot + 1);
+      latest = all;
+    }
+    Value before = all[slot];
+    if (before == null || before.timeNanos() <= timeNanos || before.timeNanos() > futureNanos) {
+      all[slot] = new Value(column, timeNanos, number, text == null ? null : beginning(text));
+    }
+    return before == null ? 4 * added + heapBytes(column.kind()) : 0;
+  }
+
+  private static String beginning(String text) {
+    if (text.length() <= TEXT_CHARS_MAX) {
+      return text;
+    }
+    return text.substring(
+        0, TEXT_CHARS_MAX - (Character.isLowSurrogate(text.charAt(TEXT_CHARS_MAX)) ? 1 : 0));
+  }
+
+  public boolean hasLatestIn(Column column, TimeRange range) {
+    Value value = latest(column);
+    return value != null && range.containsNanos(value.timeNanos());
+  }
+
+  /// @param value null: the series has no values of this column any more
+  void setLatest(Column column, @Nullable Value value) {
+    latest[column.slot()] = value;
+  }
+
+  public long heapBytes() {
+    return 130
+        + 2L * key.length()
+        + 4L * latest.length
+        + values().stream().mapToLong(value -> heapBytes(value.column().kind())).sum();
+  }
+
+  /// Of one latest value.
+  public static int heapBytes(Column.Kind kind) {
+    return kind == Column.Kind.TEXT ? 80 + 2 * TEXT_CHARS_MAX : 40;
+  }
+}

@@ -1,0 +1,67 @@
+package io.relais.plugins.history.table;
+
+import java.util.List;
+
+/// SQL for summaries, each of which stands for consecutive values of one number field and series.
+///
+/// Besides the count, sum and extremes, a summary has its first two and last two values. With
+/// these, a query can join it to its neighbors as if it had all the points.
+public final class Summaries {
+  /// The columns that earlier versions have too. `since` is the first time, and `time` the last.
+  static final String OLD_COLUMNS =
+      "slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER, newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE, since TIMESTAMP_NS, oldest DOUBLE, increase DOUBLE";
+
+  /// Of the type DOUBLE. `area` is the integral over the seconds from `since` to `time`, with each
+  /// value lasting until the next one.
+  public static final List<String> NEW_COLUMNS = List.of("second_oldest", "second_newest", "area");
+
+  private Summaries() {}
+
+  /// What a counter has counted between two values. As in Home Assistant, it has begun again at 0
+  /// if it falls by more than a tenth. A smaller fall is noise.
+  public static String increase(String before, String value) {
+    return "(CASE WHEN %2$s < %1$s - abs(%1$s) / 10 THEN %2$s ELSE coalesce(%2$s - %1$s, 0) END)"
+        .formatted(before, value);
+  }
+
+  /// Whether a value is a drop from which the counter returns with its next value. Null if a
+  /// neighbor is missing. A counter that more than doubles meanwhile, like a rain gauge, was really
+  /// reset. Two dips never follow each other.
+  public static String isDip(String before, String value, String after) {
+    return "(%2$s < %1$s AND %2$s < %3$s AND %3$s BETWEEN %1$s - abs(%1$s) / 10 AND %1$s + abs(%1$s))"
+        .formatted(before, value, after);
+  }
+
+  /// The value before another one, or the one before that if it is a dip.
+  public static String lastGoodValue(String secondBefore, String before, String value) {
+    return "(CASE WHEN %s THEN %s ELSE %s END)"
+        .formatted(isDip(secondBefore, before, value), secondBefore, before);
+  }
+
+  /// A statement with a summary for each slot, series and bucket, sorted so that a query for one
+  /// series can skip most of them. Its columns have the names of those in the tables.
+  ///
+  /// @param values a table with the columns `slot`, `series`, `time` and `v`
+  public static String of(StoredMeasurement measurement, String values, long bucketMillis) {
+    return
+"""
+SELECT slot, series, max(t) AS time, count(*) AS n, sum(v) AS total, min(v) AS low, max(v) AS high, min(t) AS since,
+  max(CASE WHEN earlier IS NULL THEN v END) AS oldest, max(CASE WHEN earlier IS NULL THEN later END) AS second_oldest,
+  max(CASE WHEN later IS NULL THEN v END) AS newest, max(CASE WHEN later IS NULL THEN earlier END) AS second_newest,
+  sum(CASE WHEN %s THEN 0 ELSE %s END) AS increase,
+  sum(earlier * (epoch_ns(t) - earlier_nanos) / 1e9) AS area%s
+FROM (
+  SELECT *, lag(v) OVER w AS earlier, lag(v, 2) OVER w AS second_earlier, lead(v) OVER w AS later,
+    lag(epoch_ns(t)) OVER w AS earlier_nanos
+  FROM (SELECT slot, series, time AS t, epoch_ns(time) // %d AS bucket, v FROM %s)
+  WINDOW w AS (PARTITION BY slot, series, bucket ORDER BY t, v))
+GROUP BY slot, series, bucket ORDER BY slot, series, bucket
+"""
+        .formatted(
+            isDip("earlier", "v", "later"),
+            increase(lastGoodValue("second_earlier", "earlier", "v"), "v"),
+            measurement.andOwner(),
+            bucketMillis * 1_000_000,
+            values);
+  }
+}

@@ -1,0 +1,293 @@
+package io.relais.plugins.history.table;
+
+import static java.util.stream.Collectors.joining;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Column;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.duckdb.DuckDBAppender;
+import org.jspecify.annotations.Nullable;
+
+/// The tables with the points and summaries of one measurement, or of up to [#SHARING] small ones.
+/// Each column that is written takes memory, so thousands of devices cannot have tables of their
+/// own.
+///
+/// A small measurement has a negative ID. In shared tables, the column `owner` has that ID, and a
+/// slot has a column for each type: `n3`, `i3` and `t3`. An integer is in `n3` too, so that it can
+/// become floating point without a change.
+///
+/// In a database, only the first [#DATABASE_COLUMNS] fields get a column. All later ones are in the
+/// [FieldMaps], which are the last columns of the table.
+///
+/// Owner: the writer of the history. Any thread may ask for names.
+public final class Tables {
+  public static final int SHARING = 64;
+
+  /// A column is faster than a map entry, but costs time in every row that lacks the field.
+  public static final int DATABASE_COLUMNS = 8;
+
+  private record Slot(char type, int number) {
+    static Slot of(String column) {
+      return new Slot(column.charAt(0), Integer.parseInt(column.substring(1)));
+    }
+  }
+
+  public final boolean isShared;
+
+  /// Whether version 1.1.0 can still use them.
+  public final boolean hasOldFormat;
+
+  private final String suffix;
+  private final List<Slot> slots = new ArrayList<>(); // in the order of a shared table
+  private final Set<Integer> slotsWithColumn = ConcurrentHashMap.newKeySet(); // if it is not shared
+  private volatile boolean hasMaps;
+
+  public Tables(int measurement, boolean hasOldFormat) {
+    this.hasOldFormat = hasOldFormat;
+    isShared = measurement < 0;
+    suffix = suffix(measurement);
+  }
+
+  public static String suffix(int measurement) {
+    return measurement < 0
+        ? "shared_" + (-1 - measurement) / SHARING
+        : Integer.toString(measurement);
+  }
+
+  public String points() {
+    return "relais.points_" + suffix;
+  }
+
+  /// The table of the `SummaryCache`, or in the old format that of the [MinuteSummaries].
+  public String cache() {
+    return (hasOldFormat ? "relais.minutes_" : "relais.summaries_") + suffix;
+  }
+
+  /// See `Quarters`.
+  public String quarters() {
+    return "relais.quarters_" + suffix;
+  }
+
+  /// Creates those that are missing, and migrates those of the old format.
+  public void open(Database database) throws SQLException {
+    create(database, points(), "time TIMESTAMP_NS, series INTEGER, chunk INTEGER");
+    create(database, quarters(), Summaries.OLD_COLUMNS);
+    if (hasOldFormat) {
+      create(database, cache(), MinuteSummaries.COLUMNS);
+    } else {
+      database.run("DROP TABLE IF EXISTS relais.minutes_" + suffix);
+      create(database, cache(), Summaries.OLD_COLUMNS + ", is_of_hours BOOLEAN");
+      for (String table : List.of(quarters(), cache())) {
+        for (String column : Summaries.NEW_COLUMNS) {
+          database.run(
+              "ALTER TABLE %s ADD COLUMN IF NOT EXISTS %s DOUBLE".formatted(table, column));
+        }
+      }
+    }
+    database.each(
+        "DESCRIBE " + points(),
+        row -> {
+          String column = row.getString(1);
+          if (column.matches("[nit]\\d+")) {
+            slots.add(Slot.of(column));
+          } else if (column.matches("c\\d+")) {
+            slotsWithColumn.add(Slot.of(column).number);
+          } else if (column.equals(FieldMaps.NUMBERS)) {
+            hasMaps = true;
+          }
+        });
+  }
+
+  public boolean hasMaps() {
+    return hasMaps;
+  }
+
+  /// Whether the values of a field are in the [FieldMaps].
+  public boolean isMapped(Column field) {
+    return hasMaps && !slotsWithColumn.contains(field.slot());
+  }
+
+  /// How many fields have a column of their own, in a table that is not shared.
+  int fieldColumns() {
+    return slotsWithColumn.size();
+  }
+
+  private void create(Database database, String table, String columns) throws SQLException {
+    database.run(
+        "CREATE TABLE IF NOT EXISTS %s (%s%s)"
+            .formatted(table, columns, isShared ? ", owner INTEGER" : ""));
+  }
+
+  public void drop(Database database) throws SQLException {
+    for (String table : List.of(points(), cache(), quarters())) {
+      database.run("DROP TABLE " + table);
+    }
+  }
+
+  /// The value of a field in the table of points. Unless the field is mapped, it is a column name.
+  String column(Column field, boolean isInteger) {
+    if (isMapped(field)) {
+      return FieldMaps.value(field, isInteger);
+    }
+    String type = field.kind() == Column.Kind.TEXT ? "t" : isInteger ? "i" : "n";
+    return (isShared ? type : "c") + field.slot();
+  }
+
+  void add(Database database, Column field, boolean isInteger, boolean isOfDatabase)
+      throws SQLException {
+    if (isOfDatabase && !isShared && !hasMaps && fieldColumns() >= DATABASE_COLUMNS) {
+      FieldMaps.addTo(database, points());
+      hasMaps = true;
+    }
+    if (hasMaps) {
+      return;
+    }
+    String column = column(field, isInteger);
+    if (isShared) {
+      if (isInteger) {
+        add(database, field, false, isOfDatabase);
+      }
+      if (slots.contains(Slot.of(column))) {
+        return;
+      }
+      slots.add(Slot.of(column));
+    } else {
+      slotsWithColumn.add(field.slot());
+    }
+    database.run(
+        "ALTER TABLE %s ADD COLUMN %s %s"
+            .formatted(
+                points(),
+                column,
+                field.kind() == Column.Kind.TEXT ? "VARCHAR" : isInteger ? "BIGINT" : "DOUBLE"));
+  }
+
+  void allowFractions(Database database, Column field) throws SQLException {
+    if (!isShared && !isMapped(field)) {
+      database.run("ALTER TABLE " + points() + " ALTER " + column(field, false) + " TYPE DOUBLE");
+    }
+  }
+
+  /// For a field that has no values any more.
+  void remove(Database database, Column field) throws SQLException {
+    if (!isShared && !isMapped(field)) {
+      database.run("ALTER TABLE " + points() + " DROP COLUMN " + column(field, false));
+      slotsWithColumn.remove(field.slot());
+    }
+  }
+
+  /// A condition for the rows of the table that have at least one of the fields.
+  public String hasAny(List<Column> fields) {
+    return byPlace(fields, field -> column(field, false) + " IS NOT NULL", FieldMaps::hasAny)
+        .map(condition -> " OR " + condition)
+        .collect(joining("", "(false", ")"));
+  }
+
+  /// Assignments for an UPDATE that removes the values of the fields.
+  public String clear(List<Column> fields) {
+    return byPlace(fields, this::clearColumn, FieldMaps::clear).collect(joining(", "));
+  }
+
+  /// SQL for each field that has a column, and for all mapped fields together.
+  private Stream<String> byPlace(
+      List<Column> fields,
+      Function<Column, String> ofColumn,
+      Function<List<Column>, String> ofMaps) {
+    List<Column> mapped = fields.stream().filter(this::isMapped).toList();
+    return Stream.concat(
+        fields.stream().filter(field -> !isMapped(field)).map(ofColumn),
+        mapped.isEmpty() ? Stream.empty() : Stream.of(ofMaps.apply(mapped)));
+  }
+
+  private String clearColumn(Column field) {
+    String column = column(field, false);
+    boolean hasIntegers =
+        field.kind() == Column.Kind.NUMBER && slots.contains(new Slot('i', field.slot()));
+    return column + " = NULL" + (hasIntegers ? ", " + column(field, true) + " = NULL" : "");
+  }
+
+  public DuckDBAppender appender(Database database) throws SQLException {
+    return database.appender("points_" + suffix);
+  }
+
+  /// For the table of the `SummaryCache`.
+  public DuckDBAppender cacheAppender(Database database) throws SQLException {
+    return database.appender("summaries_" + suffix);
+  }
+
+  /// Appends what follows the chunk in a row of a shared table.
+  public void appendShared(DuckDBAppender to, int owner, Point.@Nullable Field[] bySlot)
+      throws SQLException {
+    to.append(owner);
+    for (Slot slot : slots) {
+      Point.Field field = bySlot[slot.number];
+      append(
+          to,
+          field == null || (slot.type == 't') != (field.text() != null) ? null : field,
+          slot.type == 'i');
+    }
+  }
+
+  public static void append(DuckDBAppender to, Point.@Nullable Field field, boolean isInteger)
+      throws SQLException {
+    if (field == null) {
+      to.appendNull();
+    } else if (isInteger) {
+      to.append(Columns.integer(field));
+    } else if (field.text() == null) {
+      to.append(field.number());
+    } else {
+      to.append(field.text());
+    }
+  }
+
+  /// Gives the latest values of the newest chunks, in rows like those of `relais.latest`.
+  ///
+  /// @param one a measurement of these tables
+  public void readLatest(Database database, StoredMeasurement one, Database.RowReader reader)
+      throws SQLException {
+    List<Slot> read =
+        isShared
+            ? slots.stream().filter(slot -> slot.type != 'i').toList()
+            : one.fields().stream()
+                .filter(field -> !isMapped(field))
+                .map(field -> new Slot(field.kind() == Column.Kind.TEXT ? 't' : 'n', field.slot()))
+                .toList();
+    for (Slot slot : read) {
+      String column = String.valueOf(isShared ? slot.type : 'c') + slot.number;
+      readLatest(
+          database, "%s AS slot, %s AS v".formatted(slot.number, column), slot.type == 't', reader);
+    }
+    if (hasMaps) {
+      readLatest(database, FieldMaps.entries(FieldMaps.NUMBERS), false, reader);
+      readLatest(database, FieldMaps.entries(FieldMaps.TEXTS), true, reader);
+    }
+  }
+
+  /// @param values the columns `slot` and `v`
+  private void readLatest(
+      Database database, String values, boolean isText, Database.RowReader reader)
+      throws SQLException {
+    database.each(
+        """
+        SELECT id, series, slot, epoch_ns(max(time)), %s
+        FROM (SELECT m.id, series, time, %s FROM %s p JOIN relais.measurements m ON m.id = %s AND m.chunk = p.chunk)
+        WHERE v IS NOT NULL GROUP BY 1, 2, 3
+        """
+            .formatted(
+                isText
+                    ? "0, arg_max(left(v, %s), time)".formatted(StoredSeries.TEXT_CHARS_MAX)
+                    : "arg_max(v, time), NULL",
+                values,
+                points(),
+                isShared ? "owner" : suffix),
+        reader);
+  }
+}

@@ -1,0 +1,206 @@
+package io.relais.plugins.history.write;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.plugins.history.table.CardinalityBudget;
+import io.relais.plugins.history.table.Columns;
+import io.relais.plugins.history.table.DatabaseMeasurement;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredSeries;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Series;
+import io.relais.telemetry.history.WriteCheck;
+import io.relais.telemetry.rule.Rule;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the limits of [MeasurementWriter] and [Columns] to points before they enter the stream
+/// of a database. It reads the catalog without a lock, so the writer has the last word.
+///
+/// Owner: the thread of the request. Limits: it remembers only what fits in the history's share of
+/// the heap.
+public final class DatabaseWriteCheck implements WriteCheck {
+  private record Name(Column.Kind kind, String name) {}
+
+  private final @Nullable StoredMeasurement stored;
+  private final Supplier<CardinalityBudget> budget;
+  private final boolean allowsMixedTypes;
+  private @Nullable Growth growth;
+
+  /// @param stored null: the database has no points yet
+  /// @param budget is called only if a point adds something
+  public DatabaseWriteCheck(
+      @Nullable StoredMeasurement stored,
+      Supplier<CardinalityBudget> budget,
+      boolean allowsMixedTypes) {
+    this.stored = stored;
+    this.budget = budget;
+    this.allowsMixedTypes = allowsMixedTypes;
+  }
+
+  @Override
+  public @Nullable String check(Point point) {
+    String key = Series.key(point.tags());
+    StoredSeries series = stored == null ? null : stored.find(key);
+    for (Point.Field field : point.fields()) {
+      if (!has(series, field)) {
+        if (growth == null) {
+          growth = new Growth(budget.get());
+        }
+        return growth.add(key, series, point);
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public boolean hasGrown() {
+    return growth != null && !growth.addedToSeries.isEmpty();
+  }
+
+  private boolean has(@Nullable StoredSeries series, Point.Field field) {
+    return stored != null
+        && series != null
+        && series.has(stored.column(Columns.kind(field), field.name()));
+  }
+
+  private static Name nameOf(Point.Field field) {
+    return new Name(Columns.kind(field), field.name());
+  }
+
+  /// The database as it will be after the accepted points.
+  private final class Growth {
+    final Map<String, Set<Name>> addedToSeries = new HashMap<>(); // by the key of the series
+
+    private final CardinalityBudget room;
+    private final Set<String> tags = new HashSet<>();
+    private final Set<Name> fields = new HashSet<>();
+    private final Map<String, DatabaseMeasurement> storedMeasurements;
+    private final Map<String, Map<Name, String>> typesByMeasurement = new HashMap<>();
+
+    Growth(CardinalityBudget room) {
+      this.room = room;
+      storedMeasurements = stored == null ? Map.of() : DatabaseMeasurement.allIn(stored);
+      if (stored != null) {
+        stored.columns(Column.Kind.TAG).forEach(tag -> tags.add(tag.name()));
+        stored.fields().forEach(field -> fields.add(new Name(field.kind(), field.name())));
+      }
+    }
+
+    @Nullable String add(String key, @Nullable StoredSeries series, Point point) {
+      Set<Name> added = addedToSeries.getOrDefault(key, Set.of());
+      List<Point.Field> fresh =
+          point.fields().stream()
+              .filter(field -> !has(series, field) && !added.contains(nameOf(field)))
+              .toList();
+      if (fresh.isEmpty()) {
+        return null;
+      }
+      String measurement = requireNonNull(point.tags().get(Rule.MEASUREMENT_TAG));
+      String problem = allowsMixedTypes ? null : typeConflict(measurement, fresh);
+      if (problem != null) {
+        return problem;
+      }
+      boolean isNewSeries = series == null && added.isEmpty();
+      // The latest values of a series are an array with a reference for each slot.
+      long heapBytes = added.isEmpty() ? 4L * (tags.size() + fields.size() + fresh.size()) : 0;
+      heapBytes +=
+          isNewSeries ? new StoredSeries(0, key).heapBytes() + 4L * point.tags().size() : 0;
+      heapBytes +=
+          fresh.stream().mapToLong(field -> StoredSeries.heapBytes(Columns.kind(field))).sum();
+      problem = exceededLimit(point, fresh, isNewSeries, heapBytes);
+      if (problem != null) {
+        return problem;
+      }
+      room.series -= isNewSeries ? 1 : 0;
+      room.heapBytes -= heapBytes;
+      tags.addAll(point.tags().keySet());
+      for (Point.Field field : fresh) {
+        fields.add(nameOf(field));
+        typesOf(measurement).putIfAbsent(nameOf(field), typeOf(field));
+        addedToSeries.computeIfAbsent(key, unused -> new HashSet<>()).add(nameOf(field));
+      }
+      return null;
+    }
+
+    private @Nullable String exceededLimit(
+        Point point, List<Point.Field> fresh, boolean isNewSeries, long heapBytes) {
+      if (isNewSeries && room.series <= 0) {
+        return "max-series-per-database limit exceeded: raise telemetry.history.series, or store changing values as fields instead of tags";
+      }
+      if (tags.size() + point.tags().keySet().stream().filter(tag -> !tags.contains(tag)).count()
+          > Columns.DATABASE_TAGS_MAX) {
+        return "a database can have at most %d tag keys; write to another database"
+            .formatted(Columns.DATABASE_TAGS_MAX);
+      }
+      if (fields.size() + fresh.stream().filter(field -> !fields.contains(nameOf(field))).count()
+          > Columns.DATABASE_FIELDS_MAX) {
+        return "a database can have at most %d field keys; write to another database"
+            .formatted(Columns.DATABASE_FIELDS_MAX);
+      }
+      return heapBytes > room.heapBytes
+          ? "the heap is too small for more series; raise -Xmx in RELAIS_JVM_OPTIONS"
+          : null;
+    }
+
+    /// A second type would rename the field's strings in queries, and break the panels that read
+    /// them.
+    private @Nullable String typeConflict(String measurement, List<Point.Field> fresh) {
+      Map<Name, String> types =
+          typesByMeasurement.containsKey(measurement) || storedMeasurements.containsKey(measurement)
+              ? typesOf(measurement)
+              : Map.of();
+      for (Point.Field field : fresh) {
+        String other =
+            types.get(
+                new Name(
+                    field.text() == null ? Column.Kind.TEXT : Column.Kind.NUMBER, field.name()));
+        if (other != null && !types.containsKey(nameOf(field))) {
+          return "field type conflict: input field \"%s\" on measurement \"%s\" is type %s, already exists as type %s"
+              .formatted(field.name(), measurement, typeOf(field), other);
+        }
+      }
+      return null;
+    }
+
+    private Map<Name, String> typesOf(String measurement) {
+      return typesByMeasurement.computeIfAbsent(measurement, this::readTypes);
+    }
+
+    private Map<Name, String> readTypes(String name) {
+      Map<Name, String> types = new HashMap<>();
+      DatabaseMeasurement measurement = storedMeasurements.get(name);
+      if (measurement != null) {
+        for (Column.Kind kind : List.of(Column.Kind.NUMBER, Column.Kind.TEXT)) {
+          measurement
+              .columns(kind)
+              .forEach(
+                  field ->
+                      types.put(
+                          new Name(kind, field.name()), typeOf(requireNonNull(stored), field)));
+        }
+      }
+      return types;
+    }
+  }
+
+  private static String typeOf(Point.Field field) {
+    if (field.integer() != null) {
+      return field.isBoolean() ? "boolean" : "integer";
+    }
+    return field.text() == null ? "float" : "string";
+  }
+
+  private static String typeOf(StoredMeasurement database, Column field) {
+    return database.hasOnlyBooleans(field)
+        ? "boolean"
+        : database.typeOf(field).name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,162 @@
+package io.relais.plugins.history.write;
+
+import static java.util.stream.Collectors.joining;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.table.Slice;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredSeries;
+import io.relais.plugins.history.table.Tables;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Deletion;
+import io.relais.telemetry.history.TagFilter;
+import java.sql.SQLException;
+import java.util.List;
+
+/// Deletes series and time ranges of one measurement on request. The offset in the stream stays, so
+/// that deleted points do not come back.
+///
+/// Owner: the writer of the history. Any thread may call [#preview].
+public final class Deleter {
+  private final Database database;
+  private final MeasurementWriter writer;
+  private final StoredMeasurement measurement;
+
+  public Deleter(Database database, MeasurementWriter writer) {
+    this.database = database;
+    this.writer = writer;
+    measurement = writer.measurement;
+  }
+
+  public Deletion.Extent preview(Deletion deletion) throws SQLException {
+    String series = isOfSeries(deletion.tags());
+    List<Column> fields = fields(deletion);
+    long points =
+        measurement.count(
+            database,
+            String.join(" AND ", series, range(deletion).sql(), measurement.tables.hasAny(fields)));
+    return database.read(
+        "SELECT count(*), epoch_ns(min(since)) // 1000000, epoch_ns(max(time)) // 1000000 + 1 FROM %s WHERE %s AND %s AND %s"
+            .formatted(measurement.quarters(), series, isOfSlots(fields), overlaps(deletion)),
+        row ->
+            !row.next() || row.getLong(1) == 0
+                ? new Deletion.Extent(points, 0, deletion.fromMillis(), deletion.belowMillis())
+                : new Deletion.Extent(
+                    points,
+                    row.getLong(1),
+                    Math.min(
+                        deletion.fromMillis(), TimeRange.floor(row.getLong(2), TimeRange.QUARTER)),
+                    Math.max(
+                        deletion.belowMillis(),
+                        TimeRange.ceil(row.getLong(3), TimeRange.QUARTER))));
+  }
+
+  /// @return how many series it has deleted
+  public int deleteSeries(TagFilter tags) throws SQLException {
+    List<StoredSeries> chosen = measurement.series(tags);
+    database.inTransaction(
+        () -> {
+          if (tags.tags().isEmpty()) {
+            deleteRows("true");
+          }
+          for (List<StoredSeries> group : StoredMeasurement.inGroups(chosen)) {
+            deleteRows(StoredMeasurement.isOneOf(group));
+          }
+          writer.deleteSeriesRows(chosen);
+        });
+    writer.forget(chosen);
+    return chosen.size();
+  }
+
+  private void deleteRows(String condition) throws SQLException {
+    Tables tables = measurement.tables;
+    for (String table : List.of(tables.points(), tables.cache(), tables.quarters())) {
+      measurement.delete(database, table, condition);
+    }
+  }
+
+  /// Works in slices, because DuckDB keeps the old values of an update in memory until it commits.
+  public void delete(Deletion deletion) throws SQLException {
+    if (deletion.isOfWholeSeries()) {
+      var unused = deleteSeries(deletion.tags());
+      return;
+    }
+    List<Column> fields = fields(deletion);
+    List<StoredSeries> chosen = measurement.series(deletion.tags());
+    if (fields.isEmpty() || chosen.isEmpty()) {
+      return;
+    }
+    String series = isOfSeries(deletion.tags());
+    database.inTransaction(
+        writer.latest::store); // so that a crash cannot leave a series without any
+    TimeRange left = range(deletion);
+    for (Slice slice;
+        (slice = Slice.first(database, measurement, left, 10 * Slice.VALUES)) != null; ) {
+      TimeRange range = slice.range();
+      database.inTransaction(
+          () -> {
+            deleteValues(fields, series + " AND " + range.sql());
+            writer.cache.onDeleted(range, series + " AND " + isOfSlots(fields));
+          });
+      left = new TimeRange(range.below(), left.below());
+    }
+    // A summary that is deleted whole can end after the range.
+    var reached =
+        new TimeRange(
+            deletion.fromMillis(),
+            Math.min(TimeRange.ALL.below(), deletion.belowMillis() + TimeRange.QUARTER));
+    database.inTransaction(
+        () -> {
+          measurement.delete(
+              database,
+              measurement.tables.quarters(),
+              String.join(" AND ", series, isOfSlots(fields), overlaps(deletion)));
+          writer.latest.repair(chosen, unused -> reached);
+        });
+    writer.removeEmptySeries();
+  }
+
+  /// Deletes the points that have no other values, and clears these fields in the rest.
+  private void deleteValues(List<Column> fields, String condition) throws SQLException {
+    Tables tables = measurement.tables;
+    List<Column> others =
+        measurement.fields().stream().filter(field -> !fields.contains(field)).toList();
+    measurement.delete(database, tables.points(), condition + " AND NOT " + tables.hasAny(others));
+    if (!others.isEmpty()) {
+      database.run(
+          "UPDATE %s SET %s WHERE %s AND %s AND %s"
+              .formatted(
+                  tables.points(),
+                  tables.clear(fields),
+                  measurement.isOwn(),
+                  condition,
+                  tables.hasAny(fields)));
+    }
+  }
+
+  private List<Column> fields(Deletion deletion) {
+    return measurement.fields().stream()
+        .filter(field -> deletion.field() == null || field.name().equals(deletion.field()))
+        .toList();
+  }
+
+  private static TimeRange range(Deletion deletion) {
+    return new TimeRange(deletion.fromMillis(), deletion.belowMillis());
+  }
+
+  private String isOfSeries(TagFilter tags) {
+    return tags.tags().isEmpty() ? "true" : StoredMeasurement.isOneOf(measurement.series(tags));
+  }
+
+  private static String isOfSlots(List<Column> fields) {
+    return fields.stream()
+        .map(field -> ", " + field.slot())
+        .collect(joining("", "slot IN (-1", ")"));
+  }
+
+  private static String overlaps(Deletion deletion) {
+    return "time >= %s AND since < %s"
+        .formatted(Database.time(deletion.fromMillis()), Database.time(deletion.belowMillis()));
+  }
+}

@@ -1,0 +1,97 @@
+package io.relais.plugins.history.write;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.table.Columns;
+import io.relais.plugins.history.table.Row;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredPoints;
+import io.relais.plugins.history.table.StoredPoints.Moment;
+import io.relais.spi.Point;
+import io.relais.telemetry.history.Column;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Leaves out the points that the history has already, with the same series, time and values. It
+/// looks only at those that are not the newest of their series, so points in order cost nothing.
+///
+/// Owner: one batch. Limits: compares with as many points as [StoredPoints] reads.
+final class DuplicatePointFilter {
+  private record Seen(Moment moment, Map<String, Object> values) {}
+
+  private final Columns columns;
+  private final boolean byValue;
+  private final Set<Seen> seen = new HashSet<>();
+  private final Map<Moment, Map<String, Object>> stored = new HashMap<>(); // of all its points
+
+  /// @param byValue whether single values are compared, because the other values of a message join
+  ///   its newest reading
+  DuplicatePointFilter(Columns columns, boolean byValue) {
+    this.columns = columns;
+    this.byValue = byValue;
+  }
+
+  List<Row> without(List<Row> rows, Database database, StoredMeasurement measurement)
+      throws SQLException {
+    Set<Moment> suspects =
+        rows.stream().filter(Row::isLate).map(Moment::of).collect(Collectors.toSet());
+    if (suspects.isEmpty()) {
+      return rows;
+    }
+    var unused =
+        new StoredPoints(database, measurement, List.copyOf(suspects)).read(this::remember);
+    List<Row> fresh = new ArrayList<>(rows.size());
+    for (Row row : rows) {
+      Point point = row.point();
+      List<Point.Field> fields =
+          suspects.contains(Moment.of(row))
+              ? unseen(Moment.of(row), point.fields())
+              : point.fields();
+      if (!fields.isEmpty()) {
+        fresh.add(row.with(fields));
+      }
+    }
+    return fresh;
+  }
+
+  private void remember(Moment moment, List<Point.Field> values) {
+    var unused = unseen(moment, values);
+    stored.computeIfAbsent(moment, unused2 -> new HashMap<>()).putAll(byName(values));
+  }
+
+  private List<Point.Field> unseen(Moment moment, List<Point.Field> fields) {
+    if (byValue) {
+      return fields.stream().filter(one -> isNew(moment, List.of(one))).toList();
+    }
+    return isNew(moment, fields) ? fields : List.of();
+  }
+
+  /// A file can have fewer fields than the stored point, or those of several.
+  private boolean isNew(Moment moment, List<Point.Field> fields) {
+    Map<String, Object> values = byName(fields);
+    return seen.add(new Seen(moment, values))
+        && !stored.getOrDefault(moment, Map.of()).entrySet().containsAll(values.entrySet());
+  }
+
+  private Map<String, Object> byName(List<Point.Field> fields) {
+    Map<String, Object> values = new HashMap<>();
+    for (Point.Field field : fields) {
+      Column column = columns.of(field);
+      if (column != null) {
+        values.put(
+            field.name(),
+            field.text() != null
+                ? field.text()
+                : columns.isInteger(column)
+                    ? (Object) Columns.integer(field)
+                    : (Object) field.number());
+      }
+    }
+    return values;
+  }
+}

@@ -1,0 +1,393 @@
+package io.relais.plugins.history.write;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.retention.Expiry;
+import io.relais.plugins.history.retention.Retention;
+import io.relais.plugins.history.retention.RetentionClock;
+import io.relais.plugins.history.retention.RetentionPolicy;
+import io.relais.plugins.history.summary.Quarters;
+import io.relais.plugins.history.summary.SummaryCache;
+import io.relais.plugins.history.table.CardinalityBudget;
+import io.relais.plugins.history.table.Columns;
+import io.relais.plugins.history.table.FieldMaps;
+import io.relais.plugins.history.table.LatestValues;
+import io.relais.plugins.history.table.MinuteSummaries;
+import io.relais.plugins.history.table.Row;
+import io.relais.plugins.history.table.StoredMeasurement;
+import io.relais.plugins.history.table.StoredPoints;
+import io.relais.plugins.history.table.StoredSeries;
+import io.relais.plugins.history.table.Tables;
+import io.relais.spi.Batch;
+import io.relais.spi.Point;
+import io.relais.spi.Sink;
+import io.relais.telemetry.history.Column;
+import io.relais.telemetry.history.Coverage;
+import io.relais.telemetry.history.Curves;
+import io.relais.telemetry.history.Series;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.duckdb.DuckDBAppender;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Writes the tables of one measurement.
+///
+/// `points_N` has a row for each point, in the order of arrival. The rows form chunks. When a chunk
+/// is full, the latest values are stored, so a start has to read only the newest chunk.
+///
+/// Owner: the writer of the history. After an exception, its memory may be ahead of the tables, and
+/// it must not be used again.
+public final class MeasurementWriter {
+  public static final int CHUNK_ROWS = 200_000;
+
+  private static final TypeReference<TreeMap<String, String>> TAGS = new TypeReference<>() {};
+
+  public final StoredMeasurement measurement;
+  public final Retention retention;
+  final LatestValues latest;
+  final SummaryCache cache;
+  public final Expiry expiry;
+  private final Database database;
+  private final Columns columns;
+  private long stream;
+  private long offset;
+  private long lastMillis;
+  private int chunk;
+  private long chunkRows;
+  private int lastSeries;
+
+  /// @param row of `relais.measurements`
+  MeasurementWriter(Database database, ResultSet row, Tables tables) throws SQLException {
+    this.database = database;
+    measurement = new StoredMeasurement(row.getInt("id"), row.getString("name"), tables);
+    columns = new Columns(database, measurement, row.getString("layout"));
+    retention = new Retention(database, row);
+    latest = new LatestValues(database, measurement);
+    cache = new SummaryCache(database, measurement);
+    expiry = new Expiry(database, measurement, retention, latest, cache, this::removeEmptySeries);
+    stream = row.getLong("stream");
+    offset = row.getLong("stream_offset");
+    lastMillis = row.getLong("last_millis");
+    chunk = row.getInt("chunk");
+    chunkRows = row.getLong("chunk_rows");
+  }
+
+  /// Adds a series that the database has.
+  StoredSeries load(int id, String tags) {
+    var series = new StoredSeries(id, Series.key(JsonMapper.shared().readValue(tags, TAGS)));
+    measurement.add(series);
+    lastSeries = Math.max(lastSeries, id);
+    return series;
+  }
+
+  public long offset(long ofStream) {
+    return stream == ofStream ? offset : 0;
+  }
+
+  Coverage.Part coverage(List<Curves.Gap> gaps) {
+    return new Coverage.Part(stream, offset, gaps);
+  }
+
+  public void setRetention(RetentionPolicy next, RetentionClock clock) throws SQLException {
+    retention.change(next, clock.latestMillis(), !measurement.series.isEmpty());
+  }
+
+  /// What a batch adds. The measurement has the columns for it.
+  ///
+  /// @param replaced the stored points that the rows replace
+  public record Admitted(
+      MeasurementWriter writer,
+      Batch batch,
+      List<StoredSeries> added,
+      List<Row> rows,
+      @Nullable StoredPoints replaced) {
+    /// @param merge null: no points are stored
+    Admitted with(@Nullable PointMerge merge) {
+      return merge == null
+          ? new Admitted(writer, batch, added, List.of(), null)
+          : new Admitted(writer, batch, added, merge.rows(), merge.replaced());
+    }
+  }
+
+  /// [#store] must follow.
+  public Admitted admit(
+      Batch batch, RetentionClock clock, CardinalityBudget room, Sink.Rejections rejections)
+      throws SQLException {
+    long oldestNanos =
+        TimeUnit.MILLISECONDS.toNanos(
+            oldestMillis(clock.millis(), retention.current().summaryMillis()));
+    List<Point> points =
+        batch.points().stream().filter(point -> point.timeNanos() >= oldestNanos).toList();
+    if (points.size() < batch.points().size()) {
+      rejections.add(
+          batch.points().size() - points.size(), "A point is older than the retention period");
+    }
+    boolean isDatabase = retention.wanted().isDatabase();
+    columns.widen(points, room, isDatabase);
+    // In a database, the latest value must be the newest, even in a forecast. Otherwise, a repeated
+    // point would not be recognized as late after a start.
+    long futureNanos =
+        isDatabase ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000);
+    List<StoredSeries> added = new ArrayList<>();
+    List<Row> admitted = new ArrayList<>(points.size());
+    for (Point point : points) {
+      String problem = admitPoint(point, futureNanos, room, added, admitted);
+      if (problem != null) {
+        rejections.add(1, problem);
+      }
+    }
+    expiry.onWriting(admitted, clock);
+    return new Admitted(this, batch, added, admitted, null);
+  }
+
+  /// Leaves out the values that the history has already, as points or in summaries. A database
+  /// merges repeated points instead.
+  public Admitted withoutRepeats(Admitted all, Sink.Rejections rejections) throws SQLException {
+    if (retention.wanted().isDatabase()) {
+      return merged(all, rejections);
+    }
+    List<Row> rows =
+        new DuplicatePointFilter(columns, retention.wanted().repeatsValues())
+            .without(all.rows, database, measurement);
+    rows = Quarters.uncovered(database, measurement, columns, rows, () -> {});
+    return new Admitted(this, all.batch, all.added, rows, null);
+  }
+
+  private Admitted merged(Admitted all, Sink.Rejections rejections) throws SQLException {
+    List<Row> rows =
+        Quarters.uncovered(
+            database,
+            measurement,
+            columns,
+            all.rows,
+            () ->
+                rejections.add(
+                    1,
+                    "A point was skipped, wholly or in part, because only a summary remains for its time"));
+    PointMerge merge = PointMerge.ofLateRows(database, measurement, rows);
+    if (merge == null) {
+      rejections.add(
+          rows.size(), "Too many stored points have the same series and time; delete that range");
+    }
+    return all.with(merge);
+  }
+
+  /// Stores points and offsets. Call it in a transaction.
+  static void store(Database database, List<Admitted> all) throws SQLException {
+    for (Admitted one : all) {
+      if (one.replaced != null) {
+        one.replaced.delete();
+      }
+    }
+    for (var group :
+        all.stream()
+            .collect(Collectors.groupingBy(one -> one.writer.measurement.tables))
+            .entrySet()) {
+      try (DuckDBAppender to = group.getKey().appender(database)) {
+        for (Admitted one : group.getValue()) {
+          one.writer.appendPoints(to, one.rows);
+        }
+        to.flush();
+      }
+    }
+    var progress = new StringJoiner(", ");
+    for (Admitted one : all) {
+      one.writer.appendSeries(one.added);
+      one.writer.cache.onWritten(one.rows);
+      progress.add(one.writer.advance(one));
+    }
+    database.run(
+        "UPDATE relais.measurements SET stream = s, stream_offset = o, last_millis = l, chunk_rows = r FROM (VALUES "
+            + progress
+            + ") v(m, s, o, l, r) WHERE id = m");
+  }
+
+  private String advance(Admitted by) throws SQLException {
+    if (by.batch.firstOffset() > offset(by.batch.stream())) {
+      noteGap(by.batch.firstMillis());
+    }
+    stream = by.batch.stream();
+    offset = by.batch.nextOffset();
+    lastMillis = by.batch.lastMillis();
+    chunkRows += by.rows.size();
+    return "(%s, %s, %s, %s, %s)".formatted(measurement.id, stream, offset, lastMillis, chunkRows);
+  }
+
+  /// Finds or creates the series of a point, and updates its latest values.
+  ///
+  /// @return why the point or one of its fields is left out; null: nothing is
+  private @Nullable String admitPoint(
+      Point point,
+      long futureNanos,
+      CardinalityBudget room,
+      List<StoredSeries> added,
+      List<Row> rows) {
+    String key = Series.key(point.tags());
+    StoredSeries known = measurement.find(key);
+    if (known == null && room.series <= 0) {
+      return "The history has too many series to add another (telemetry.history.series)";
+    }
+    if (known == null && !columns.hasTags(point)) {
+      return "The measurement has too many different tags to add another";
+    }
+    StoredSeries series = known == null ? new StoredSeries(lastSeries + 1, key) : known;
+    long grown = known == null ? series.heapBytes() : 0;
+    String problem = null;
+    boolean hasValue = false;
+    boolean isLate = series.reaches(point.timeNanos());
+    for (Point.Field field : point.fields()) {
+      Column column = columns.of(field);
+      if (column == null) {
+        problem =
+            "There are too many fields to add '" + field.name() + "'; choose fields in the rule";
+      } else if (room.heapBytes <= 0 && !series.has(column)) {
+        problem = "The heap is too small for more series (-Xmx in RELAIS_JVM_OPTIONS)";
+      } else {
+        grown += series.see(column, point.timeNanos(), field.number(), field.text(), futureNanos);
+        hasValue = true;
+      }
+    }
+    if (hasValue) {
+      rows.add(new Row(series, point, isLate));
+      measurement.heapBytes += grown;
+      room.heapBytes -= grown;
+      if (known == null) {
+        measurement.add(series);
+        added.add(series);
+        lastSeries++;
+        room.series--;
+      }
+    }
+    return problem;
+  }
+
+  private void appendSeries(List<StoredSeries> added) throws SQLException {
+    if (added.isEmpty()) {
+      return;
+    }
+    try (DuckDBAppender to = database.appender("series")) {
+      for (StoredSeries series : added) {
+        to.beginRow()
+            .append(measurement.id)
+            .append(series.id)
+            .append(JsonMapper.shared().writeValueAsString(series.tags()))
+            .endRow();
+      }
+      to.flush(); // unlike close, this reports failures
+    }
+  }
+
+  private void appendPoints(DuckDBAppender to, List<Row> rows) throws SQLException {
+    Tables tables = measurement.tables;
+    List<Column> fields =
+        measurement.fields().stream().filter(field -> !tables.isMapped(field)).toList();
+    int slots = 1 + fields.stream().mapToInt(Column::slot).max().orElse(0);
+    // A shared table also has the slots of other measurements.
+    Point.@Nullable Field[] bySlot =
+        new Point.Field[Math.max(slots, Columns.FIELDS_MAX + Columns.TAGS_MAX)];
+    var maps = new FieldMaps();
+    for (Row row : rows) {
+      for (Point.Field field : row.point().fields()) {
+        Column column = columns.of(field);
+        if (column == null || !row.series().has(column)) {
+          continue;
+        }
+        if (tables.isMapped(column)) {
+          maps.put(column, field, columns.isInteger(column));
+        } else {
+          bySlot[column.slot()] = field;
+        }
+      }
+      to.beginRow().appendEpochNanos(row.point().timeNanos()).append(row.series().id).append(chunk);
+      if (tables.isShared) {
+        tables.appendShared(to, measurement.id, bySlot);
+      } else {
+        for (Column column : fields) {
+          Tables.append(to, bySlot[column.slot()], columns.isInteger(column));
+        }
+      }
+      if (tables.hasMaps()) {
+        maps.appendTo(to);
+      }
+      to.endRow();
+      Arrays.fill(bySlot, 0, slots, null);
+    }
+  }
+
+  private void noteGap(long untilMillis) throws SQLException {
+    database.run(
+        "INSERT INTO relais.gaps VALUES (?, ?, ?)", measurement.id, lastMillis, untilMillis);
+  }
+
+  /// Does one step of whatever is due.
+  ///
+  /// @return false if there was nothing to do
+  boolean maintain(RetentionClock clock) throws SQLException {
+    return closeFullChunk() || expiry.step(clock) || cache.step(clock.wallMillis());
+  }
+
+  private boolean closeFullChunk() throws SQLException {
+    if (chunkRows < (measurement.tables.isShared ? CHUNK_ROWS / 10 : CHUNK_ROWS)) {
+      return false;
+    }
+    database.inTransaction(
+        () -> {
+          if (measurement.tables.hasOldFormat) {
+            MinuteSummaries.add(database, measurement, chunk);
+          }
+          latest.store();
+          database.run(
+              "UPDATE relais.measurements SET chunk = ?, chunk_rows = 0 WHERE id = ?",
+              chunk + 1,
+              measurement.id);
+        });
+    chunk++;
+    chunkRows = 0;
+    return true;
+  }
+
+  private static long oldestMillis(long nowMillis, long retentionMillis) {
+    return TimeRange.floor(Math.max(0, nowMillis - retentionMillis), TimeRange.MINUTE);
+  }
+
+  /// Removes the series and columns that have no values any more.
+  void removeEmptySeries() throws SQLException {
+    List<StoredSeries> empty =
+        measurement.series.values().stream().filter(series -> series.values().isEmpty()).toList();
+    if (!empty.isEmpty()) {
+      database.inTransaction(() -> deleteSeriesRows(empty));
+    }
+    forget(empty);
+  }
+
+  /// Call this in a transaction, and then [#forget].
+  void deleteSeriesRows(List<StoredSeries> ended) throws SQLException {
+    for (List<StoredSeries> group : StoredMeasurement.inGroups(ended)) {
+      String ids = StoredMeasurement.ids(group);
+      database.run(
+          "DELETE FROM relais.latest WHERE measurement = ? AND series IN " + ids, measurement.id);
+      database.run(
+          "DELETE FROM relais.series WHERE measurement = ? AND id IN " + ids, measurement.id);
+    }
+  }
+
+  void forget(List<StoredSeries> ended) throws SQLException {
+    ended.forEach(measurement::remove);
+    columns.narrow();
+    countHeap();
+  }
+
+  void countHeap() {
+    measurement.heapBytes =
+        measurement.series.values().stream().mapToLong(StoredSeries::heapBytes).sum();
+  }
+}

@@ -1,0 +1,59 @@
+package io.relais.plugins.history.write;
+
+import io.relais.plugins.history.duckdb.Database;
+import io.relais.plugins.history.duckdb.TimeRange;
+import io.relais.plugins.history.summary.Quarters;
+import io.relais.plugins.history.table.Row;
+import io.relais.plugins.history.table.StoredPoints.Moment;
+import io.relais.plugins.history.write.MeasurementWriter.Admitted;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Stores a batch whose values replace those with the same series, time and field. The other values
+/// of a stored point stay with it.
+///
+/// Owner: the writer of the history, for one batch.
+public final class Overwrite {
+  private final Database database;
+  private final MeasurementWriter writer;
+  private final Admitted admitted;
+  private final Set<Moment> moments;
+
+  public Overwrite(Database database, Admitted admitted) {
+    this.database = database;
+    this.admitted = admitted;
+    writer = admitted.writer();
+    moments = admitted.rows().stream().map(Moment::of).collect(Collectors.toSet());
+  }
+
+  /// @return false if too many stored points have the same times. Only the offset is stored then
+  public boolean run() throws SQLException {
+    if (moments.isEmpty()) {
+      database.inTransaction(() -> MeasurementWriter.store(database, List.of(admitted)));
+      return true;
+    }
+    PointMerge merge = PointMerge.of(database, writer.measurement, admitted.rows(), moments);
+    database.inTransaction(
+        () -> {
+          if (merge != null) {
+            Quarters.deleteCovering(database, writer.measurement, admitted.rows());
+          }
+          MeasurementWriter.store(database, List.of(admitted.with(merge)));
+          repairLatestValues();
+        });
+    writer.removeEmptySeries();
+    return merge != null;
+  }
+
+  /// A latest value may have been a text that is now a number, or the end of a deleted summary.
+  private void repairLatestValues() throws SQLException {
+    LongSummaryStatistics times =
+        moments.stream().mapToLong(moment -> moment.nanos() / 1_000_000).summaryStatistics();
+    var reached = new TimeRange(times.getMin(), times.getMax() + TimeRange.QUARTER);
+    writer.latest.repair(
+        admitted.rows().stream().map(Row::series).collect(Collectors.toSet()), unused -> reached);
+  }
+}

@@ -1,0 +1,85 @@
+package io.relais.manager.cloud;
+
+import io.relais.manager.group.Group;
+import io.relais.manager.group.PrivateFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/// What the manager knows about Scaleway, besides its module.
+public final class Scaleway {
+  /// Providers 2.81 and 2.82 cannot destroy a private NIC, so its machine goes on costing money.
+  private static final int PROVIDER_MINOR_MIN = 83;
+
+  private static final Pattern LOCKED =
+      Pattern.compile("/scaleway/scaleway\" \\{\\s+version\\s+= \"2\\.(\\d{1,4})");
+
+  private Scaleway() {}
+
+  /// Looks where the provider will look, because its own error comes late and gives no advice.
+  public static void requireCredentials(Map<String, String> given) throws IOException {
+    String configuration =
+        given.getOrDefault(
+            "SCW_CONFIG_PATH",
+            given.getOrDefault("XDG_CONFIG_HOME", given.get("HOME") + "/.config")
+                + "/scw/config.yaml");
+    if (given.getOrDefault("SCW_SECRET_KEY", "").isEmpty()
+        && !Files.exists(Path.of(configuration))) {
+      throw new IOException(
+          """
+          There are no credentials for Scaleway.
+          Create an API key at https://console.scaleway.com/iam/api-keys
+          Then run `scw init`, or set SCW_ACCESS_KEY, SCW_SECRET_KEY and SCW_DEFAULT_PROJECT_ID before you start the manager.""");
+    }
+  }
+
+  /// Corrects the copy of the module that a manager before 1.0 has made. Edits of the user stay.
+  static void requireNewProvider(Path module) throws IOException {
+    String text = Files.readString(module);
+    String corrected =
+        text.replaceFirst(
+            "(\"scaleway/scaleway\"\\s+version = \"~> 2\\.)50\"", "$1" + PROVIDER_MINOR_MIN + "\"");
+    if (!corrected.equals(text)) {
+      PrivateFile.replace(module, corrected);
+    }
+  }
+
+  /// Adds the firewall rule for the dashboard to a copy of the module from before 1.3.
+  static void requireDashboardRule(Path module) throws IOException {
+    String text = Files.readString(module);
+    if (text.contains("var." + Group.DASHBOARD_FROM)) {
+      return;
+    }
+    String rules = "inbound = concat(\n";
+    if (!text.contains(rules)) {
+      throw new IOException(
+          "The firewall rules in %s were edited, so add a variable %s with a rule for port 18083 yourself"
+              .formatted(module, Group.DASHBOARD_FROM));
+    }
+    PrivateFile.replace(
+        module,
+        text.replace(
+                rules,
+                rules
+                    + "    [for network in var.dashboard_from : { port = 18083, network = network }],\n")
+            + """
+
+            variable "dashboard_from" {
+              type    = list(string)
+              default = []
+            }
+            """);
+  }
+
+  /// Terraform keeps the provider of its lock file, unless it is told to upgrade.
+  static boolean hasOldProvider(Path folder) throws IOException {
+    Path lock = folder.resolve(".terraform.lock.hcl");
+    return Files.exists(lock)
+        && LOCKED
+            .matcher(Files.readString(lock))
+            .results()
+            .anyMatch(found -> Integer.parseInt(found.group(1)) < PROVIDER_MINOR_MIN);
+  }
+}

@@ -1,0 +1,79 @@
+package io.relais.manager.cloud;
+
+import io.relais.manager.group.Exposure;
+import io.relais.manager.terraform.TerraformPlan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// Reads machines and firewall from a plan, so that edits of the module count too. In the plan for
+/// another cloud, it finds nothing.
+public record ScalewayPlan(TerraformPlan plan) {
+  private static final String SERVER = "scaleway_instance_server";
+  private static final Map<String, Integer> GLIBC_MINOR =
+      Map.of(
+          "debian_bullseye",
+          31,
+          "debian_bookworm",
+          36,
+          "ubuntu_focal",
+          31,
+          "ubuntu_jammy",
+          35,
+          "ubuntu_noble",
+          39);
+
+  record Machine(String type, String image) {
+    String processor() {
+      return type.matches("(?i)(COPARM|AMP|\\w+-A)\\d.*") ? "arm64" : "amd64";
+    }
+
+    /// An unknown image gets the benefit of the doubt.
+    boolean hasGlibc(int minor) {
+      return GLIBC_MINOR.getOrDefault(image, minor) >= minor;
+    }
+  }
+
+  List<Machine> newMachines() {
+    return machines("create|replace");
+  }
+
+  /// That of the first machine; null: unknown.
+  public @Nullable String processor() {
+    return machines(".*").stream().map(Machine::processor).findFirst().orElse(null);
+  }
+
+  private List<Machine> machines(String actions) {
+    return plan.after(SERVER, actions)
+        .map(one -> new Machine(one.path("type").asString(""), one.path("image").asString("")))
+        .toList();
+  }
+
+  /// What the firewall accepts; empty: unknown.
+  public List<Exposure.Opening> firewall() {
+    List<Exposure.Opening> all = new ArrayList<>();
+    for (JsonNode firewall : plan.after("scaleway_instance_security_group", ".*").toList()) {
+      if (!firewall.path("inbound_default_policy").asString("").equals("drop")) {
+        all.add(new Exposure.Opening("all", Exposure.EVERYBODY));
+      }
+      for (JsonNode rule : firewall.path("inbound_rule")) {
+        if (rule.path("action").asString("").equals("accept")
+            && !rule.path("protocol").asString("").equals("ICMP")) {
+          all.add(
+              new Exposure.Opening(
+                  text(rule, "port_range", text(rule, "port", "all")),
+                  text(rule, "ip_range", text(rule, "ip", Exposure.EVERYBODY))));
+        }
+      }
+    }
+    return all;
+  }
+
+  /// A field that is not set can be null, empty or 0.
+  private static String text(JsonNode rule, String field, String otherwise) {
+    String value = rule.path(field).asString("");
+    return value.matches("0?") ? otherwise : value;
+  }
+}

@@ -1,0 +1,7 @@
+/// Creates and deletes the machines of a group at a cloud provider. Start with `Cloud`.
+///
+/// This package is internal.
+@NullMarked
+package io.relais.manager.cloud;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package io.relais.manager.deployment;
+
+import io.relais.api.BackupRequest;
+import io.relais.api.StoredSecrets;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Home;
+import io.relais.manager.installation.Installation;
+import io.relais.manager.installation.Steps;
+import io.relais.manager.secrets.Secrets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Downloads backups. Every node has all the data, so one node is enough.
+public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
+  private static final int AUTOMATIC_MAX = 3;
+
+  /// Keeps only the newest automatic backups.
+  public void takeAutomatic(Installation from) throws IOException {
+    Path folder = files.backups();
+    steps.step(
+        "back up the data to " + folder,
+        () -> {
+          download(from, Home.createPrivate(folder).resolve(timestamp(steps) + ".zip"));
+          for (Path old :
+              Home.list(folder).reversed().stream()
+                  .filter(file -> file.getFileName().toString().matches("[\\dT-]+Z\\.zip"))
+                  .skip(AUTOMATIC_MAX)
+                  .toList()) {
+            Files.delete(old);
+          }
+        });
+  }
+
+  /// @param target a file or a folder; null: the group's folder for backups
+  /// @return the file
+  public Path take(Installation from, @Nullable Path target) throws IOException {
+    Path place = target == null ? Home.createPrivate(files.backups()) : target.toAbsolutePath();
+    Path file =
+        Files.isDirectory(place)
+            ? place.resolve(files.name() + "-" + timestamp(steps) + ".zip")
+            : place;
+    Group.require(
+        Files.isDirectory(file.resolveSibling(".")), "the folder of " + file + " does not exist");
+    steps.step(from, "back up the data to " + file, () -> download(from, file));
+    return file;
+  }
+
+  /// Prefers a node that is ready. It needs no sudo, and tolerates unreachable hosts.
+  public Installation chooseSource(List<Installation> all) throws IOException {
+    Installation responding = null;
+    for (Installation node : all) {
+      try {
+        if (node.isUp()) {
+          return node;
+        }
+        if (responding == null && !node.health().equals(Installation.SILENT)) {
+          responding = node;
+        }
+      } catch (IOException e) {
+        steps.dialog.tell("warning: " + node.name() + ": " + e.getMessage());
+      }
+    }
+    if (responding == null) {
+      throw new IOException(
+          "No instance responds, so no backup can be made; run `relais manager start` first");
+    }
+    steps.dialog.tell(
+        "warning: no instance is ready, so the backup of %s may lack the newest data"
+            .formatted(responding.name()));
+    return responding;
+  }
+
+  private void download(Installation from, Path file) throws IOException {
+    StoredSecrets stored = from.api().storedSecrets();
+    boolean needsKey = stored.any() && !stored.keyInBackups();
+    from.api()
+        .download(
+            needsKey ? "POST" : "GET",
+            "/api/v1/store/backup",
+            needsKey ? new BackupRequest(secrets.backupPassphrase()) : null,
+            file);
+  }
+
+  /// The current time, for the name of a file.
+  static String timestamp(Steps steps) {
+    return steps.surroundings.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
+  }
+}

@@ -1,0 +1,410 @@
+package io.relais.manager.deployment;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
+import io.relais.api.Credentials;
+import io.relais.api.NewNode;
+import io.relais.manager.group.Instance;
+import io.relais.manager.installation.BlockedPort;
+import io.relais.manager.installation.Installation;
+import io.relais.manager.installation.Probes;
+import io.relais.manager.installation.Steps;
+import io.relais.manager.secrets.Secrets;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// The running instances of a group, as one broker: waits for them, changes the members, and
+/// restarts one at a time.
+///
+/// Owner: the thread of the command.
+public final class Fleet {
+  /// Under load, a node is always a few entries behind.
+  private static final long LAG_MAX = 50;
+
+  private static final long PROCESS_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PORT_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration FAILED_START_TIME = Duration.ofSeconds(5);
+
+  public final List<Installation> all;
+  private final Steps steps;
+  private final Secrets secrets;
+  private final Duration timeout;
+
+  /// @param timeout how long a node may take to start and catch up
+  public Fleet(List<Installation> all, Steps steps, Secrets secrets, Duration timeout) {
+    this.all = all;
+    this.steps = steps;
+    this.secrets = secrets;
+    this.timeout = timeout;
+  }
+
+  /// The first of these nodes that works; null: none does.
+  static @Nullable Installation firstUp(List<Installation> some) throws IOException {
+    for (Installation one : some) {
+      if (one.isUp()) {
+        return one;
+      }
+    }
+    return null;
+  }
+
+  public Installation anyUp() throws IOException {
+    Installation up = firstUp(all);
+    if (up == null) {
+      throw new IOException(
+          "no instance is ready. More than half of them must be running; see `relais manager status`");
+    }
+    return up;
+  }
+
+  void awaitAny() throws IOException {
+    await(all, () -> firstUp(all) == null ? all.getFirst() : null);
+  }
+
+  void awaitReachable(Installation from, Installation to) throws IOException {
+    await(List.of(to), () -> from.reaches(to) ? null : to);
+  }
+
+  /// For nodes that cannot become ready yet. Watches them long enough to see a start fail.
+  public void requireRunning(List<Installation> some) throws IOException {
+    steps.pause(FAILED_START_TIME);
+    requireNoFailure(some);
+  }
+
+  private static void requireNoFailure(List<Installation> some) throws IOException {
+    for (Installation one : some) {
+      if (one.ask("process").equals("failed")) {
+        throw one.failure("failed to start");
+      }
+    }
+  }
+
+  /// Like [#awaitReady], for nodes whose data may lack the manager's API key.
+  public void awaitStarted(List<Installation> some) throws IOException {
+    await(some, () -> firstUp(some) == null ? some.getFirst() : null);
+    ensureKey();
+    awaitReady(some);
+  }
+
+  /// Waits until these nodes work, vote, and have caught up.
+  void awaitReady(List<Installation> some) throws IOException {
+    await(
+        some,
+        () -> {
+          for (Installation one : some) {
+            if (!one.isUp()) {
+              return one;
+            }
+          }
+          if (!some.getFirst().isRelais) {
+            return null;
+          }
+          Map<String, JsonNode> nodes = some.getFirst().nodes();
+          return some.stream()
+              .filter(one -> !hasCaughtUp(nodes.get(one.name())))
+              .findFirst()
+              .orElse(null);
+        });
+  }
+
+  private static boolean hasCaughtUp(@Nullable JsonNode node) {
+    return node != null
+        && Set.of("ready", "draining").contains(node.path("state").asString(""))
+        && !role(node).equals("learner")
+        && node.path("lag").asLong(0) <= LAG_MAX;
+  }
+
+  private static String role(@Nullable JsonNode node) {
+    return node == null ? "" : node.path("role").asString("");
+  }
+
+  private interface Late {
+    /// A node that is not there yet; null: none.
+    @Nullable Installation find() throws IOException;
+  }
+
+  /// Gives up early if the process of one of these nodes has failed, or if a new node cannot talk
+  /// to the others.
+  private void await(List<Installation> watched, Late late) throws IOException {
+    var watch = new Watch(watched);
+    boolean isThere =
+        steps.await(
+            timeout,
+            () -> {
+              watch.poll();
+              return late.find() == null;
+            });
+    Installation still = isThere ? null : late.find();
+    if (still != null) {
+      List<BlockedPort> blocked = blockedPorts();
+      if (blocked.stream().anyMatch(BlockedPort::affectsNewNode)) {
+        throw BlockedPort.failure(blocked);
+      }
+      int port = still.instance.ports().cluster();
+      String advice =
+          blocked.isEmpty()
+              ? "Check that the instances can reach each other on ports %d and %d"
+                  .formatted(port, port + Instance.Ports.LOG_OFFSET)
+              : BlockedPort.failure(blocked).getMessage();
+      if (blocked.isEmpty() && still.seen().joined()) {
+        advice += ". If half of them have lost their data, run `relais manager recover`";
+      }
+      throw still.failure(
+          "is not ready after %d s (--timeout)%s"
+              .formatted(timeout.toSeconds(), all.size() == 1 ? "" : ". " + advice));
+    }
+  }
+
+  private List<BlockedPort> blockedPorts() throws IOException {
+    return all.size() == 1 ? List.of() : BlockedPort.findAmong(all, steps);
+  }
+
+  /// Looks for reasons to end a wait before its timeout.
+  private final class Watch {
+    private final List<Installation> watched;
+    private long processesNanos = steps.surroundings.nanos();
+    private long portsNanos = processesNanos;
+    private List<BlockedPort> blockedBefore = List.of();
+
+    Watch(List<Installation> watched) {
+      this.watched = watched;
+    }
+
+    void poll() throws IOException {
+      if (steps.surroundings.nanos() - processesNanos > PROCESS_POLL_INTERVAL_NANOS) {
+        requireNoFailure(watched);
+        processesNanos = steps.surroundings.nanos();
+      }
+      if (steps.surroundings.nanos() - portsNanos > PORT_POLL_INTERVAL_NANOS) {
+        List<BlockedPort> blocked = blockedPorts();
+        // A single failure can come from a node that was restarting.
+        if (blocked.stream()
+            .filter(blockedBefore::contains)
+            .anyMatch(BlockedPort::affectsNewNode)) {
+          throw BlockedPort.failure(blocked);
+        }
+        blockedBefore = blocked;
+        portsNanos = steps.surroundings.nanos();
+      }
+    }
+  }
+
+  /// The members by name. Empty if nobody can be asked yet, as in a dry run.
+  public Map<String, JsonNode> members() throws IOException {
+    Installation up = firstUp(all);
+    try {
+      return up == null || secrets.apiKey() == null ? Map.of() : up.nodes();
+    } catch (ApiFailure e) {
+      if (isUnauthorized(e)) {
+        return Map.of();
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isUnauthorized(ApiFailure e) {
+    return e.problem() != null && e.problem().status() == 401;
+  }
+
+  /// With a key of its own, the manager does not mind if the user changes the password.
+  public void ensureKey() throws IOException {
+    if (!all.getFirst().isRelais
+        || (steps.isDry ? secrets.apiKey() != null : !members().isEmpty())) {
+      return;
+    }
+    steps.step(
+        "create the manager's API key",
+        () -> {
+          try (ApiClient api = anyUp().newApiClient()) {
+            signInAsAdmin(api);
+            secrets.setApiKey(
+                api.call(
+                        "POST",
+                        "/api/v1/keys",
+                        Map.of(
+                            "name",
+                            "manager-" + Instant.now().getEpochSecond(),
+                            "role",
+                            "administrator"),
+                        JsonNode.class)
+                    .path("key")
+                    .asString(""));
+            api.call("DELETE", "/api/v1/session", null);
+          }
+        });
+  }
+
+  /// A password that the user has set comes first, because each wrong one lengthens a lockout.
+  private void signInAsAdmin(ApiClient api) throws IOException {
+    String given = steps.surroundings.environment().get("RELAIS_PASSWORD");
+    if ((given != null && signIn(api, given)) || signIn(api, secrets.firstPassword())) {
+      return;
+    }
+    String asked = given == null ? steps.dialog.adminPassword() : null;
+    if (asked == null || !signIn(api, asked)) {
+      throw new IOException(
+          (given == null && asked == null ? "" : "the node has rejected the password; ")
+              + "the manager needs the current password of 'admin' (after a restore, its password in the backup); set RELAIS_PASSWORD");
+    }
+  }
+
+  /// Waits while earlier failures block the sign-in.
+  private boolean signIn(ApiClient api, String password) throws IOException {
+    var credentials = new Credentials("admin", password);
+    long endNanos = steps.surroundings.nanos() + timeout.toNanos();
+    while (true) {
+      try {
+        api.withToken(
+            api.call("POST", "/api/v1/session", credentials, JsonNode.class)
+                .path("token")
+                .asString(""));
+        return true;
+      } catch (ApiFailure e) {
+        if (isUnauthorized(e)) {
+          return false;
+        }
+        boolean isLockedOut = e.problem() != null && e.problem().status() == 429;
+        if (!isLockedOut || steps.surroundings.nanos() - endNanos > 0) {
+          throw e;
+        }
+        steps.pause(Duration.ofSeconds(1));
+      }
+    }
+  }
+
+  void join(Installation one) throws IOException {
+    steps.step(
+        one,
+        "join the cluster",
+        () -> {
+          change("POST", "/api/v1/nodes", new NewNode(one.name(), one.instance.peer(), null));
+          awaitReady(List.of(one));
+        });
+  }
+
+  public void leave(String name) throws IOException {
+    steps.step(
+        name + ": drain, and leave the cluster",
+        () -> change("DELETE", "/api/v1/nodes/" + name, null));
+  }
+
+  /// Lets drained nodes accept clients again. A command that was cut off can leave one.
+  void undrain() throws IOException {
+    for (Installation one : all) {
+      if (one.health().equals("draining")) {
+        steps.step(
+            one,
+            "accept clients again",
+            () -> change("DELETE", "/api/v1/nodes/" + one.name() + "/drain", null));
+      }
+    }
+  }
+
+  /// Tries again for a while, because a cluster refuses changes while it elects a leader.
+  private void change(String method, String path, @Nullable Object body) throws IOException {
+    var refusal = new AtomicReference<>("");
+    boolean isDone =
+        steps.await(
+            Duration.ofSeconds(15),
+            () -> {
+              awaitAny();
+              try {
+                anyUp().api().call(method, path, body);
+                return true;
+              } catch (ApiFailure e) {
+                refusal.set(String.valueOf(e.getMessage()));
+                return method.equals("DELETE")
+                    && e.problem() != null
+                    && e.problem().status() == 404;
+              }
+            });
+    if (!isDone) {
+      throw new IOException(refusal.get());
+    }
+  }
+
+  /// Restarts nodes one at a time, followers first. If one fails, it gets its old release back, and
+  /// the others stay as they are.
+  ///
+  /// @param releases the ID of the release that each should run
+  public void roll(Map<Installation, String> releases, String title) throws IOException {
+    List<Installation> left = new ArrayList<>(all.stream().filter(releases::containsKey).toList());
+    while (!left.isEmpty()) {
+      Map<String, JsonNode> members = members();
+      left.sort(Comparator.comparing(one -> role(members.get(one.name())).equals("leader")));
+      Installation one = left.removeFirst();
+      String release = requireNonNull(releases.get(one));
+      if (all.size() > 1) {
+        steps.step(
+            one,
+            "move its clients to the other nodes",
+            () -> {
+              awaitReady(all);
+              change("PUT", "/api/v1/nodes/" + one.name() + "/drain", null);
+            });
+      }
+      try {
+        steps.step(one, title, () -> one.call("activate", release));
+        steps.step(
+            one,
+            all.size() == 1 ? "wait until ready" : "wait until it has caught up",
+            () -> awaitReady(List.of(one)));
+        if (one.isRelais) {
+          steps.step(
+              one,
+              "send test messages",
+              () -> {
+                Probes.exchangeMessages(all, steps);
+                one.call("point", "good", release);
+              });
+        }
+      } catch (IOException e) {
+        throw goBack(release.equals(one.seen().good()) ? List.of() : List.of(one), e);
+      }
+    }
+  }
+
+  /// Gives nodes the last release that worked.
+  ///
+  /// @return the failure, with what has become of these nodes
+  IOException goBack(List<Installation> failed, IOException failure) {
+    List<Installation> some = failed.stream().filter(one -> !one.seen().good().isEmpty()).toList();
+    if (some.isEmpty() || Thread.currentThread().isInterrupted()) {
+      return failure;
+    }
+    String outcome;
+    try {
+      steps.each(
+          some,
+          one ->
+              steps.step(
+                  one,
+                  "roll back to the previous release",
+                  () -> {
+                    one.call("activate", one.seen().good());
+                    await(
+                        List.of(one), () -> one.health().equals(Installation.SILENT) ? one : null);
+                  }));
+      outcome =
+          "The previous package and settings are running again on "
+              + some.stream().map(Installation::name).collect(Collectors.joining(", "))
+              + ".";
+    } catch (IOException e) {
+      outcome = "The rollback also failed. " + e.getMessage();
+    }
+    return new IOException(failure.getMessage() + "\n" + outcome, failure);
+  }
+}

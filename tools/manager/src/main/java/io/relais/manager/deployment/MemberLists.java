@@ -1,0 +1,68 @@
+package io.relais.manager.deployment;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import io.relais.manager.group.Group;
+import io.relais.manager.group.Instance;
+import io.relais.manager.installation.Installation;
+import io.relais.manager.installation.Steps;
+import io.relais.manager.release.Release;
+import io.relais.manager.secrets.Secrets;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Updates `cluster.members` on the hosts after a removal, without a restart. A node that starts
+/// without a cluster, as after a restore, waits for all members that its configuration lists.
+///
+/// @param versions of the group that the hosts may be running. The group's file may have edits that
+///   the hosts have not seen, and that a removal must not apply
+public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
+  /// Warns about each instance that it cannot update.
+  ///
+  /// @param reached those of `all` that have been surveyed
+  public void remove(String removed, List<Installation> all, List<Installation> reached)
+      throws IOException {
+    Map<Installation, Release> releases = new LinkedHashMap<>();
+    for (Installation node : all) {
+      if (node.name().equals(removed) || (reached.contains(node) && !node.seen().clustered())) {
+        continue;
+      }
+      Release release = reached.contains(node) ? currentReleaseWithout(removed, node) : null;
+      if (release == null) {
+        steps.dialog.tell(
+            "warning: the configuration of %s may still list %s; run `relais manager apply` to update it"
+                .formatted(node.name(), removed));
+      } else if (!node.seen().stamps().contains(release.stamp())) {
+        releases.put(node, release);
+      }
+    }
+    List<Installation> outdated = List.copyOf(releases.keySet());
+    if (!outdated.isEmpty()) {
+      steps.step(
+          "remove %s from the configuration of %s"
+              .formatted(removed, outdated.stream().map(Installation::name).collect(joining(", "))),
+          () -> steps.each(outdated, node -> node.configure(requireNonNull(releases.get(node)))));
+    }
+  }
+
+  /// @return null if the node runs none of the versions
+  private @Nullable Release currentReleaseWithout(String removed, Installation node)
+      throws IOException {
+    for (Group group : versions) {
+      for (Instance instance : group.instances()) {
+        if (instance.name().equals(node.name()) && group.packageId() != null) {
+          Release release =
+              Release.of(group.without(removed), instance, node.base, node.data, true, secrets);
+          if (release.id().equals(node.seen().current())) {
+            return release;
+          }
+        }
+      }
+    }
+    return null;
+  }
+}

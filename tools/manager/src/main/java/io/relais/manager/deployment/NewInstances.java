@@ -1,0 +1,81 @@
+package io.relais.manager.deployment;
+
+import io.relais.manager.group.Group;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.Instance;
+import io.relais.manager.installation.Steps;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Chooses the names, addresses and ports of new instances.
+public record NewInstances(GroupFiles files, Steps steps) {
+  public Group addTo(Group from, int count, List<String> hosts) throws IOException {
+    boolean isLocal = from.provider() == Group.Provider.LOCAL;
+    if (from.provider() == Group.Provider.SSH) {
+      Group.require(count == 0, "name each machine with --host, like --host admin@10.0.0.1");
+    } else {
+      Group.require(
+          hosts.isEmpty(),
+          (isLocal ? "a local group has no hosts" : "Terraform creates the hosts of this group")
+              + "; use --instances");
+    }
+    List<Instance> all = new ArrayList<>(from.instances());
+    Set<Integer> taken = isLocal ? localPorts(from) : Set.of();
+    String address =
+        from.listen() == null || from.listen().matches("[0.:]+") ? "127.0.0.1" : from.listen();
+    for (int i = 0; i < count; i++) {
+      all.add(
+          isLocal
+              ? new Instance(nextName(all), null, address, null, Instance.Ports.free(taken), null)
+              : new Instance(nextName(all), null, "", null, Instance.Ports.USUAL, null));
+    }
+    for (String host : hosts) {
+      Instance.requireHost(host);
+      if (from.instances().stream().noneMatch(one -> host.equals(one.host()))) {
+        all.add(
+            new Instance(
+                nextName(all),
+                host,
+                steps.surroundings.hostName(host, from.sshOptions()),
+                null,
+                Instance.Ports.USUAL,
+                null));
+      }
+    }
+    return from.withInstances(all);
+  }
+
+  /// A lost host that comes back must not pass for a new instance, so its name is not used again.
+  private String nextName(List<Instance> all) throws IOException {
+    String prefix = files.name() + "-";
+    return prefix
+        + (1
+            + Stream.concat(all.stream(), files.lostInstances().stream())
+                .map(Instance::name)
+                .filter(name -> name.matches(prefix + "\\d{1,6}"))
+                .mapToInt(name -> Integer.parseInt(name.substring(prefix.length())))
+                .max()
+                .orElse(0));
+  }
+
+  /// Includes groups that are not running now.
+  private Set<Integer> localPorts(Group own) throws IOException {
+    Set<Integer> taken = new HashSet<>();
+    own.instances().forEach(one -> taken.addAll(one.ports().all()));
+    for (GroupFiles other : files.home().groups()) {
+      try {
+        Group group = other.equals(files) ? own : other.read();
+        if (group.provider() == Group.Provider.LOCAL) {
+          group.instances().forEach(one -> taken.addAll(one.ports().all()));
+        }
+      } catch (IOException e) {
+        steps.dialog.tell("warning: " + e.getMessage());
+      }
+    }
+    return taken;
+  }
+}

@@ -1,0 +1,248 @@
+package io.relais.manager.deployment;
+
+import static io.relais.manager.deployment.Survivors.names;
+import static java.util.Objects.requireNonNull;
+
+import io.relais.manager.group.Backup;
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.PlanDeclinedException;
+import io.relais.manager.group.WrongCommandException;
+import io.relais.manager.installation.Installation;
+import io.relais.manager.installation.Steps;
+import io.relais.manager.secrets.Secrets;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Prepares the hosts for a new cluster: one gets the data of a backup or of the newest survivor,
+/// and the others move their data aside. A [Deployment] then starts the nodes.
+///
+/// After an interruption, it begins again. That loses nothing, because it never deletes data, and
+/// because the node with the newest data keeps it.
+///
+/// Owner: the thread of the command.
+public final class Rebuild {
+  private final GroupFiles files;
+  private final Survivors survivors;
+  private final List<Installation> nodes;
+  private final Deployment deployment;
+  private final Steps steps;
+  private final Secrets secrets;
+
+  /// @param deployment of the group without its lost instances
+  public Rebuild(
+      GroupFiles files, Survivors survivors, Deployment deployment, Steps steps, Secrets secrets) {
+    this.files = files;
+    this.survivors = survivors;
+    this.nodes = survivors.reached();
+    this.deployment = deployment;
+    this.steps = steps;
+    this.secrets = secrets;
+  }
+
+  // ---- restore
+
+  /// Changes nothing.
+  public void approveRestore(Backup backup) throws IOException {
+    approve(
+        List.of(
+            "The manager will:",
+            "  verify %s and its key on %s".formatted(backup.file(), nodes.getFirst().name()),
+            "  stop " + names(nodes, ", "),
+            "  move their data aside, into " + nodes.getFirst().data + "/before-restore-TIME"),
+        !survivors.lost().isEmpty(),
+        "  start them with the data of the backup",
+        "Messages, sessions and users that are newer than the backup will be gone from the broker."
+            + " Dashboard accounts, their passwords and API keys will be those of the backup.");
+  }
+
+  public void restore(Backup backup) throws IOException {
+    Installation first = nodes.getFirst();
+    deployment.installPackages();
+    deployment.writeConfigurations();
+    verify(backup, first);
+    suspendAll(RebuildProgress.RESTORE, List.of(backup.file().toAbsolutePath().toString()));
+    setAside(nodes, "before-restore-");
+    steps.step(first, "put the backup in place", () -> first.call("use_backup"));
+    if (!survivors.lost().isEmpty()) {
+      replaceAuthority();
+    }
+  }
+
+  private void verify(Backup backup, Installation node) throws IOException {
+    try {
+      steps.step(node, "verify the backup and its key", () -> stage(backup, node));
+    } catch (IOException e) {
+      String reason =
+          String.valueOf(e.getMessage())
+              .replaceAll("\\brelais: |\\. Everything else was.*", "")
+              .replaceFirst("\\S+/keys lacks a key that", "The manager lacks a key that");
+      boolean isAboutKey = reason.matches("(?s).*(passphrase|lacks a key|encryption key).*");
+      throw new WrongCommandException(
+          reason + "\nNo data was replaced." + (isAboutKey ? keyAdvice(backup) : ""), e);
+    }
+  }
+
+  private static String keyAdvice(Backup backup) {
+    return (backup.key().equals(new Backup.Passphrase(null))
+            ? " The manager has tried the passphrase and the key of this group."
+            : "")
+        + " Give the backup's --passphrase-file or --key-file. With --without-key, you must enter the stored secrets again";
+  }
+
+  private void stage(Backup backup, Installation node) throws IOException {
+    String passphrase = "";
+    String keys = "";
+    switch (backup.key()) {
+      case Backup.Passphrase(String text) ->
+          passphrase = text == null ? secrets.backupPassphrase() : text;
+      case Backup.NodeKeys(List<String> given) -> keys = String.join("\n", given);
+      case Backup.NoKey _ -> {}
+    }
+    String output =
+        node.callOnData(backup.file(), "stage_backup", packageId(node), passphrase, keys);
+    if (output.contains("encryption key is missing")) {
+      steps.dialog.tell(
+          "warning: the stored secrets cannot be read without their key; the secrets-missing alarm will list them");
+    }
+  }
+
+  // ---- recover
+
+  /// Changes nothing.
+  public void approveRecovery() throws IOException {
+    if (withData().isEmpty()) {
+      throw noData();
+    }
+    approve(
+        List.of(
+            "The manager will:",
+            "  stop " + names(nodes, ", "),
+            "  continue with the newest data of " + names(withData(), ", "),
+            "  keep the old data in " + nodes.getFirst().data + "/before-recovery-TIME"),
+        true,
+        "  start a new cluster of " + names(nodes, ", "),
+        survivors.lost().isEmpty()
+            ? "Data that none of these instances has will be lost."
+            : "Data that only %s had will be lost.".formatted(names(survivors.lost(), " or ")));
+  }
+
+  private List<Installation> withData() {
+    return nodes.stream().filter(node -> node.seen().joined()).toList();
+  }
+
+  private IOException noData() {
+    Installation first = nodes.getFirst();
+    return new WrongCommandException(
+        nodes.size() == 1
+                && survivors.lost().isEmpty()
+                && first.seen().claimed()
+                && !first.seen().clustered()
+            ? "%1$s is not a cluster, so it has no majority to recover. If it is stopped, run `relais manager start %1$s`, and if that fails, see `relais manager logs`. Restore a backup only if its data is lost or damaged"
+                .formatted(first.name())
+            : "No reachable instance has usable data of a cluster; run `relais manager restore` with a backup");
+  }
+
+  /// @param force whether to continue without the data of a node that cannot be recovered
+  public void recover(boolean force) throws IOException {
+    deployment.installPackages();
+    deployment.writeConfigurations();
+    suspendAll(RebuildProgress.RECOVER, List.of());
+    Map<Installation, RecoveredLog> recovered = new ConcurrentHashMap<>();
+    steps.each(
+        withData(),
+        node -> steps.step(node, "recover its data", () -> recover(node, force, recovered)));
+    Installation newest =
+        nodes.stream()
+            .filter(recovered::containsKey)
+            .max(
+                Comparator.comparing(
+                    node -> requireNonNull(recovered.get(node)), RecoveredLog.BY_AGE))
+            .orElseThrow(this::noData);
+    RecoveredLog data = requireNonNull(recovered.get(newest));
+    steps.dialog.tell("%s has the newest data, from %s.".formatted(newest.name(), data.logTime()));
+    data.notes().forEach(note -> steps.dialog.tell("warning: " + newest.name() + ": " + note));
+    setAside(nodes.stream().filter(node -> node != newest).toList(), "before-recovery-");
+    replaceAuthority();
+  }
+
+  private void recover(Installation node, boolean force, Map<Installation, RecoveredLog> recovered)
+      throws IOException {
+    String output =
+        node.callOnData(null, "recover_data", packageId(node), deployment.release(node).id());
+    if (output.startsWith("recovered\n")) {
+      recovered.put(node, RecoveredLog.parse(output));
+      return;
+    }
+    String reason = output.replaceFirst("^failed\n(relais: )?", "");
+    if (reason.contains("has no cluster data")) {
+      steps.dialog.tell(node.name() + " has no data, and will copy that of another instance.");
+      return;
+    }
+    if (!force) {
+      throw new IOException(
+          reason + "\nTo continue without the data of this instance, add --force");
+    }
+    steps.dialog.tell("warning: " + node.name() + ": " + reason);
+  }
+
+  // ---- for both
+
+  private void approve(List<String> first, boolean replacesAuthority, String last, String loss)
+      throws IOException {
+    List<String> plan = new ArrayList<>(first);
+    if (!survivors.lost().isEmpty()) {
+      plan.add("  remove %s from the group".formatted(names(survivors.lost(), ", ")));
+    }
+    if (replacesAuthority) {
+      plan.add("  replace the cluster's CA");
+    }
+    plan.addAll(List.of(last + ", using the settings in " + files.file(), loss));
+    plan.addAll(Survivors.warning(survivors.lostInstances()));
+    if (steps.isDry) {
+      plan.forEach(steps.dialog::tell);
+    } else if (steps.dialog.approves(plan)) {
+      plan.forEach(steps::log);
+    } else {
+      throw new PlanDeclinedException();
+    }
+  }
+
+  private String packageId(Installation node) {
+    return deployment.release(node).packageId();
+  }
+
+  private void suspendAll(RebuildProgress progress, List<String> arguments) throws IOException {
+    steps.each(nodes, node -> steps.step(node, "stop", node::stop));
+    List<String> all = new ArrayList<>(arguments);
+    if (!survivors.lost().isEmpty()) {
+      all.addAll(List.of("--lost", names(survivors.lost(), ",")));
+    }
+    all.addAll(List.of("--group", files.name()));
+    progress.write(files, all);
+    steps.each(nodes, node -> node.call("suspend_node"));
+  }
+
+  private void setAside(List<Installation> some, String prefix) throws IOException {
+    String folder =
+        prefix + Backups.timestamp(steps) + "-" + UUID.randomUUID().toString().substring(0, 4);
+    steps.each(
+        some,
+        node ->
+            steps.step(
+                node,
+                "move its data to " + node.data + "/" + folder,
+                () -> node.call("set_aside", folder)));
+  }
+
+  /// The nodes of lost hosts can then no longer connect to the cluster.
+  private void replaceAuthority() throws IOException {
+    steps.step(
+        "replace the cluster's CA",
+        () -> secrets.discardAuthority(nodes.stream().map(Installation::name).toList()));
+  }
+}

@@ -1,0 +1,43 @@
+package io.relais.manager.deployment;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.List;
+
+/// What `relais cluster recover` has kept on a node.
+///
+/// @param notes what may be missing
+public record RecoveredLog(Instant logTime, long position, List<String> notes) {
+  /// The time comes first, because a former leader can have many entries that no other node has
+  /// confirmed, and still lack what a later leader has acknowledged.
+  public static final Comparator<RecoveredLog> BY_AGE =
+      Comparator.comparing(RecoveredLog::logTime).thenComparingLong(RecoveredLog::position);
+
+  static RecoveredLog parse(String output) throws IOException {
+    try {
+      String time = value("log time", output);
+      return new RecoveredLog(
+          time.equals("never") ? Instant.EPOCH : Instant.parse(time),
+          Long.parseLong(value("position", output)),
+          output
+              .lines()
+              .dropWhile(line -> !line.isEmpty())
+              .takeWhile(line -> !line.startsWith("The previous files"))
+              .filter(line -> !line.isEmpty() && !line.startsWith("The configuration does not"))
+              .toList());
+    } catch (DateTimeParseException | NumberFormatException e) {
+      throw new IOException("the result of the recovery cannot be parsed:\n" + output, e);
+    }
+  }
+
+  private static String value(String label, String output) {
+    return output
+        .lines()
+        .filter(line -> line.startsWith(label + "  "))
+        .map(line -> line.substring(label.length()).strip())
+        .findFirst()
+        .orElse("");
+  }
+}

@@ -1,0 +1,59 @@
+package io.relais.manager.deployment;
+
+import io.relais.manager.installation.Steps;
+import io.relais.manager.secrets.Secrets;
+import java.io.IOException;
+import java.util.List;
+
+/// Gives the nodes of a group new certificates while they run. A new authority takes three rounds,
+/// so that any two nodes trust each other at any moment. Running it again continues.
+///
+/// Owner: the thread of the command.
+public final class Renewal {
+  /// Plans for the files that the secrets have at the moment.
+  public interface Deployments {
+    Deployment now() throws IOException;
+  }
+
+  private final Secrets secrets;
+  private final List<String> nodes;
+  private final Steps steps;
+  private final Deployments deployments;
+
+  public Renewal(Secrets secrets, List<String> nodes, Steps steps, Deployments deployments) {
+    this.secrets = secrets;
+    this.nodes = nodes;
+    this.steps = steps;
+    this.deployments = deployments;
+  }
+
+  public void run(boolean newAuthority) throws IOException {
+    deployments.now().requireNoOtherChange();
+    if (newAuthority || secrets.isChangingAuthority()) {
+      changeAuthority();
+    } else {
+      steps.step("issue new certificates", this::forgetCertificates);
+      deployments.now().writeCertificates("write the new certificate");
+    }
+  }
+
+  private void forgetCertificates() throws IOException {
+    for (String node : nodes) {
+      secrets.forget(node);
+    }
+  }
+
+  private void changeAuthority() throws IOException {
+    boolean begins = !secrets.isChangingAuthority();
+    if (begins) {
+      steps.step("create a new CA", secrets::addNextAuthority);
+    }
+    if (begins || secrets.hasNextAuthority()) {
+      deployments.now().writeCertificates("trust both the old and the new CA");
+      steps.step("issue new certificates", () -> secrets.useNextAuthority(nodes));
+    }
+    deployments.now().writeCertificates("write the new certificate");
+    steps.step("remove the old CA", secrets::dropOldAuthority);
+    deployments.now().writeCertificates("trust only the new CA");
+  }
+}

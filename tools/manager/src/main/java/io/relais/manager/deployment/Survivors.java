@@ -1,0 +1,149 @@
+package io.relais.manager.deployment;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import io.relais.manager.group.Group;
+import io.relais.manager.group.Instance;
+import io.relais.manager.group.WrongCommandException;
+import io.relais.manager.installation.Installation;
+import io.relais.manager.installation.Steps;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/// The instances of a group after a disaster.
+///
+/// @param reached those whose hosts have been surveyed
+/// @param lost the others
+/// @param problems why each of the lost hosts could not be surveyed
+public record Survivors(
+    List<Installation> reached, List<Installation> lost, List<String> problems) {
+  private static final Duration ELECTION_MAX = Duration.ofSeconds(20);
+
+  /// Surveys all hosts.
+  public static Survivors find(List<Installation> all, Steps steps) throws IOException {
+    Map<Installation, String> failures = new ConcurrentHashMap<>();
+    steps.each(
+        all,
+        node -> {
+          try {
+            node.survey();
+          } catch (IOException e) {
+            failures.put(node, node.name() + ": " + e.getMessage());
+          }
+        });
+    List<Installation> lost = all.stream().filter(failures::containsKey).toList();
+    return new Survivors(
+        all.stream().filter(node -> !lost.contains(node)).toList(),
+        lost,
+        lost.stream().map(node -> requireNonNull(failures.get(node))).toList());
+  }
+
+  /// Whether the cluster works. It waits for an election if enough nodes run.
+  public boolean haveMajority(Steps steps) throws IOException {
+    List<Installation> running = reached.stream().filter(node -> node.seen().isRunning()).toList();
+    boolean mayElect = 2 * running.size() > reached.size() + lost.size();
+    return steps.await(
+        mayElect ? ELECTION_MAX : Duration.ZERO, () -> Fleet.firstUp(running) != null);
+  }
+
+  /// A recovery can lose data and replaces the CA, so it is only for nodes that cannot start.
+  public void requireNoStartWouldHelp() throws IOException {
+    List<Installation> intact =
+        reached.stream()
+            .filter(node -> node.seen().joined())
+            .filter(node -> !node.seen().process().equals("failed"))
+            .toList();
+    List<Installation> stopped = intact.stream().filter(node -> !node.seen().isRunning()).toList();
+    if (!stopped.isEmpty() && 2 * intact.size() > reached.size() + lost.size()) {
+      throw new WrongCommandException(
+          "Enough instances still have their data, so run `relais manager start %s` instead. If that does not help, add --force"
+              .formatted(names(stopped, " ")));
+    }
+  }
+
+  /// Requires that the user has named exactly the unreachable hosts as lost for good.
+  ///
+  /// @param named each is the name, the host or the address of an instance
+  /// @param lostBefore may be named again, so that an interrupted command can be repeated
+  public void requireNamed(List<String> named, List<Instance> lostBefore) throws IOException {
+    List<Installation> all = Stream.concat(reached.stream(), lost.stream()).toList();
+    for (String word : named) {
+      Group.require(
+          Stream.concat(all.stream().map(node -> node.instance), lostBefore.stream())
+              .anyMatch(instance -> isNamed(instance, List.of(word))),
+          "the group has no instance '%s', so leave it out of --lost; it has %s"
+              .formatted(word, names(all, ", ")));
+    }
+    if (reached.isEmpty()) {
+      throw new IOException(
+          String.join("\n", problems)
+              + "\nNo host responds. If all are lost, restore a backup into a new group");
+    }
+    if (!lost.stream().allMatch(node -> isNamed(node.instance, named))) {
+      throw new WrongCommandException(
+          String.join("\n", problems)
+              + "\nIf you can make these hosts reachable again, do that first, because they may have the newest data."
+              + " If they are lost for good, add --lost "
+              + names(lost, ","));
+    }
+    List<Installation> alive =
+        reached.stream().filter(node -> isNamed(node.instance, named)).toList();
+    if (!alive.isEmpty()) {
+      throw new WrongCommandException(
+          "The host of %s responds, so it is not lost; leave it out of --lost"
+              .formatted(names(alive, " and of ")));
+    }
+  }
+
+  private static boolean isNamed(Instance instance, List<String> words) {
+    return words.stream()
+        .anyMatch(
+            word ->
+                word.equals(instance.name())
+                    || word.equals(instance.host())
+                    || (word.equals(instance.address()) && !word.isEmpty()));
+  }
+
+  static String names(List<Installation> nodes, String separator) {
+    return nodes.stream().map(Installation::name).collect(joining(separator));
+  }
+
+  /// A host that refuses SSH can still run its node, and even be part of a majority.
+  public void requireLostNodesDown() throws IOException {
+    for (Installation target : lost) {
+      for (Installation source : reached) {
+        if (!target.instance.address().isEmpty() && source.tryClusterPort(target).equals("yes")) {
+          throw new IOException(
+              "%s still accepts connections at %s, so its node may be serving clients. Repair SSH to its host, or switch that host off. If another program has this address now, add --force"
+                  .formatted(target.name(), target.instance.peer()));
+        }
+      }
+    }
+  }
+
+  public Group withoutLost(Group group) {
+    Group rest = group;
+    for (Installation node : lost) {
+      rest = rest.without(node.name());
+    }
+    return rest;
+  }
+
+  public List<Instance> lostInstances() {
+    return lost.stream().map(node -> node.instance).toList();
+  }
+
+  /// Empty if no instance is lost.
+  public static List<String> warning(List<Instance> lost) {
+    return lost.isEmpty()
+        ? List.of()
+        : List.of(
+            "warning: if the hosts of %s came back, they could serve old data to devices. Keep them switched off, or reinstall them"
+                .formatted(lost.stream().map(Instance::name).collect(joining(" and "))));
+  }
+}

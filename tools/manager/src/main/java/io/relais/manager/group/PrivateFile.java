@@ -1,0 +1,79 @@
+package io.relais.manager.group;
+
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/// A file that only its owner may read, replaced as a whole: who reads it sees the old or the new
+/// text, never a part.
+public final class PrivateFile {
+  private PrivateFile() {}
+
+  /// What is written into a file.
+  public interface Content {
+    void writeTo(Writer out) throws IOException;
+  }
+
+  public static void replace(Path file, String text) throws IOException {
+    replace(file, out -> out.write(text));
+  }
+
+  public static void replace(Path file, Content content) throws IOException {
+    replaceBytes(file, bytesOf(content));
+  }
+
+  /// What is written into a file that is no text.
+  public interface Bytes {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  public static Bytes bytesOf(Content text) {
+    return to -> {
+      var out = new BufferedWriter(new OutputStreamWriter(to, StandardCharsets.UTF_8.newEncoder()));
+      text.writeTo(out);
+      out.flush();
+    };
+  }
+
+  public static void replaceBytes(Path file, Bytes content) throws IOException {
+    // Through a symbolic link, so that the link stays and its target is replaced.
+    Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+    Path folder = target.getParent();
+    if (Files.isDirectory(target)
+        || !Files.isWritable(folder)) { // Java would name the temporary file
+      throw new FileSystemException(
+          file.toString(),
+          null,
+          Files.isDirectory(target)
+              ? "is a directory; specify a file"
+              : Files.exists(folder) ? "permission denied" : "its directory does not exist");
+    }
+    Path fresh =
+        Files.createTempFile(
+            folder,
+            "." + target.getFileName(),
+            ".new",
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    fresh.toFile().deleteOnExit(); // a signal skips the finally block
+    try {
+      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+        content.writeTo(Channels.newOutputStream(channel));
+        channel.force(true);
+      }
+      Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(fresh);
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/// Models the group that the user wants, and the files in which the manager stores it. Start with
+/// `Group`.
+///
+/// This package is internal.
+@NullMarked
+package io.relais.manager.group;
+
+import org.jspecify.annotations.NullMarked;

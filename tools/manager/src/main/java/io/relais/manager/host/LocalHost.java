@@ -1,0 +1,41 @@
+package io.relais.manager.host;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/// This machine, with the rights of the user.
+///
+/// @param folder where commands run, if it exists
+public record LocalHost(Path folder) implements Host {
+  @Override
+  public Programs.Result run(Script script, boolean privileged, Consumer<String> lines)
+      throws IOException {
+    ProcessBuilder sh = inFolder("sh", "-c", Script.READER);
+    if (privileged) { // these variables would override the configuration of each node
+      sh.environment()
+          .keySet()
+          .removeIf(name -> name.startsWith("RELAIS_") && !name.equals("RELAIS_JAVA_HOME"));
+    }
+    return Programs.run(sh, script.stream(""), script.limit(), lines);
+  }
+
+  @Override
+  public int reach(int port) {
+    return port;
+  }
+
+  @Override
+  public ProcessBuilder shell() {
+    return inFolder(System.getenv().getOrDefault("SHELL", "sh"));
+  }
+
+  private ProcessBuilder inFolder(String... command) {
+    return new ProcessBuilder(command)
+        .directory(Files.isDirectory(folder) ? folder.toFile() : null);
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,309 @@
+package io.relais.manager.host;
+
+import io.relais.manager.group.Home;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A machine that the system's `ssh` reaches, with the user's configuration, agent and jump hosts.
+/// All commands and tunnels share one connection, which ends with this process. The first
+/// connection pins the key of the host.
+///
+/// Owner: its lock while it connects. Any thread.
+public final class SshHost implements Host {
+  private static final Duration TIMEOUT = Duration.ofSeconds(40);
+  private static final int FAILURE_OF_SSH = 255;
+  private static final String CONNECTED = "relais-connected";
+
+  /// How commands get the rights of root.
+  ///
+  /// @param input what the command reads first
+  private record Root(String command, String input) {}
+
+  private final String destination;
+  private final List<String> options;
+  private final Path knownHosts;
+  private final Supplier<@Nullable String> sudoPassword;
+  private final Map<Integer, Integer> tunnels = new HashMap<>();
+  private @Nullable Path folder; // in /tmp, because the path of a socket must be short
+  private @Nullable Process master;
+  private @Nullable Root root;
+  private List<String> hostKeyOptions = List.of();
+
+  public SshHost(
+      String destination,
+      List<String> options,
+      Path knownHosts,
+      Supplier<@Nullable String> sudoPassword) {
+    this.destination = destination;
+    this.options = options;
+    this.knownHosts = knownHosts;
+    this.sudoPassword = sudoPassword;
+  }
+
+  /// The name or address that a destination has in the user's configuration.
+  public static String hostName(String destination, List<String> options) throws IOException {
+    return configuration(destination, options).getOrDefault("hostname", destination);
+  }
+
+  private static Map<String, String> configuration(String destination, List<String> options)
+      throws IOException {
+    String[] command =
+        Stream.of(List.of("ssh", "-G"), options, List.of("--", destination))
+            .flatMap(List::stream)
+            .toArray(String[]::new);
+    return Programs.run(TIMEOUT, command)
+        .orFail()
+        .lines()
+        .map(line -> line.split(" ", 2))
+        .filter(pair -> pair.length == 2)
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
+  }
+
+  /// Adds the group's pinned keys to those that the user knows. It is never less strict than the
+  /// user's configuration.
+  private synchronized List<String> hostKeyOptions() throws IOException {
+    if (hostKeyOptions.isEmpty()) {
+      Map<String, String> own = configuration(destination, options);
+      String files = own.getOrDefault("userknownhostsfile", "none").replaceFirst("^none$", "");
+      hostKeyOptions =
+          List.of(
+              "-o",
+              "StrictHostKeyChecking="
+                  + ("true".equals(own.get("stricthostkeychecking")) ? "yes" : "accept-new"),
+              "-o",
+              ("UserKnownHostsFile=\"" + Home.touch(knownHosts) + "\" " + files)
+                  .replace("%", "%%"));
+    }
+    return hostKeyOptions;
+  }
+
+  /// Of two values for an option, ssh takes the first. So the user's options come first.
+  private ProcessBuilder ssh(List<String> more, String... command) throws IOException {
+    List<String> all = new ArrayList<>(List.of("ssh"));
+    all.addAll(options);
+    all.addAll(more);
+    all.addAll(hostKeyOptions());
+    for (String option :
+        List.of(
+            "BatchMode=yes",
+            "ConnectTimeout=10",
+            "ServerAliveInterval=5",
+            "ServerAliveCountMax=4",
+            "ControlMaster=no",
+            "ControlPersist=no",
+            "ClearAllForwardings=yes",
+            "ForwardAgent=no",
+            "RemoteCommand=none",
+            "LogLevel=INFO")) {
+      all.addAll(List.of("-o", option));
+    }
+    all.addAll(List.of("--", destination));
+    all.addAll(List.of(command));
+    var program = new ProcessBuilder(all);
+    program.environment().put("LC_ALL", "C"); // for messages that #explain knows
+    return program;
+  }
+
+  /// @return the socket of the connection
+  private synchronized String connect() throws IOException {
+    if (folder == null) {
+      folder = Files.createTempDirectory(Path.of("/tmp"), "relais-ssh");
+      // Ctrl-C is the usual end of a tunnel.
+      for (String file : List.of("", "socket", "errors")) {
+        folder.resolve(file).toFile().deleteOnExit();
+      }
+    }
+    Path socket = folder.resolve("socket");
+    if (master != null && master.isAlive()) {
+      return socket.toString();
+    }
+    tunnels.clear();
+    Files.deleteIfExists(socket);
+    Path errors = folder.resolve("errors");
+    Process started =
+        ssh(List.of("-T", "-M", "-S", socket.toString()), "echo " + CONNECTED + "; exec cat")
+            .redirectError(errors.toFile())
+            .start();
+    var connected =
+        CompletableFuture.supplyAsync(
+            () -> started.inputReader().lines().anyMatch(line -> line.endsWith(CONNECTED)),
+            Thread.ofPlatform().daemon()::start);
+    if (!connected.completeOnTimeout(false, TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
+      started.toHandle().destroy();
+      throw new IOException(
+          explain(new String(Files.readAllBytes(errors), StandardCharsets.UTF_8)));
+    }
+    master = started;
+    return socket.toString();
+  }
+
+  private String explain(String errors) {
+    String last =
+        errors.strip().lines().reduce("no response", (_, next) -> next).replaceAll("\\p{Cc}", "");
+    if (errors.contains("REMOTE HOST IDENTIFICATION HAS CHANGED")) {
+      String file = find("Offending \\S+ key in (.*):\\d+", errors).orElse(knownHosts.toString());
+      String host = find("Host key for (\\S+) has changed", errors).orElse(destination);
+      return "the host key of %s has changed, so this may be another machine. If you expected this, remove the old key with:\n%s"
+          .formatted(destination, Programs.quoted(List.of("ssh-keygen", "-f", file, "-R", host)));
+    }
+    if (errors.contains("Permission denied")
+        || errors.contains("Too many authentication failures")) {
+      return "%s does not accept your SSH key. Check the user name, and load the key with ssh-add.\nOr name it in the group's file: ssh-options: [-i, /path/to/key]\nIf the host lacks the key, run: ssh-copy-id %s"
+          .formatted(destination, destination);
+    }
+    int key = options.indexOf("-i");
+    return "cannot reach %s (%s). Check that the machine is running, and that `ssh %s` works"
+        .formatted(
+            destination,
+            last,
+            key < 0
+                ? destination
+                : Programs.quoted(List.of("-i", options.get(key + 1), destination)));
+  }
+
+  private static Optional<String> find(String pattern, String text) {
+    return Pattern.compile(pattern)
+        .matcher(text)
+        .results()
+        .map(found -> found.group(1))
+        .findFirst();
+  }
+
+  @Override
+  public Programs.Result run(Script script, boolean privileged, Consumer<String> lines)
+      throws IOException {
+    return runAs(privileged ? root() : new Root("", ""), script, lines);
+  }
+
+  private Programs.Result runAs(Root as, Script script, Consumer<String> lines) throws IOException {
+    Programs.Result result =
+        Programs.run(
+            ssh(
+                List.of("-T", "-S", connect()),
+                as.command + "sh -c " + Programs.quoted(Script.READER)),
+            script.stream(as.input),
+            script.limit(),
+            lines);
+    if (result.code() == FAILURE_OF_SSH) {
+      throw new IOException(
+          "the connection to " + destination + " was lost. " + result.err().strip());
+    }
+    return result;
+  }
+
+  private synchronized Root root() throws IOException {
+    if (root == null) {
+      root = findRoot();
+    }
+    return root;
+  }
+
+  private Root findRoot() throws IOException {
+    var isRoot = new Script("[ \"$(id -u)\" = 0 ]", null, TIMEOUT);
+    String refusal = "";
+    for (Root way : List.of(new Root("", ""), new Root("env LC_ALL=C sudo -k -n ", ""))) {
+      Programs.Result tried = runAs(way, isRoot, _ -> {});
+      if (tried.code() == 0) {
+        return way;
+      }
+      refusal = tried.err();
+    }
+    if (refusal.contains("is required")) {
+      String password = sudoPassword.get();
+      if (password == null) {
+        throw new IOException(
+            "sudo on "
+                + destination
+                + " needs a password. Set RELAIS_SUDO_PASSWORD, or let the manager ask for it in a terminal");
+      }
+      var way = new Root("env LC_ALL=C sudo -k -S -p '' ", password + "\n");
+      // With no more input, so that a wrong password counts as one attempt.
+      Programs.Result tried =
+          Programs.run(
+              ssh(List.of("-T", "-S", connect()), way.command + "sh -c true"),
+              new ByteArrayInputStream(way.input.getBytes(StandardCharsets.UTF_8)),
+              TIMEOUT,
+              _ -> {});
+      if (tried.code() == 0) {
+        return way;
+      }
+      if (tried.err().contains("try again")) {
+        throw new IOException("sudo on " + destination + " does not accept the password");
+      }
+      refusal = tried.err();
+    }
+    throw new IOException(
+        "%s cannot use sudo (%s). Allow it, or connect as root"
+            .formatted(destination, refusal.strip().replace('\n', ' ')));
+  }
+
+  @Override
+  public synchronized int reach(int port) throws IOException {
+    String socket = connect();
+    Integer near = tunnels.get(port);
+    if (near == null) {
+      try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        near = free.getLocalPort();
+      }
+      Programs.run(
+              TIMEOUT,
+              "ssh",
+              "-F",
+              "/dev/null",
+              "-S",
+              socket,
+              "-O",
+              "forward",
+              "-L",
+              "127.0.0.1:" + near + ":127.0.0.1:" + port,
+              "host")
+          .orFail();
+      tunnels.put(port, near);
+    }
+    if (new String(
+            Files.readAllBytes(Path.of(socket).resolveSibling("errors")), StandardCharsets.UTF_8)
+        .contains("administratively prohibited")) {
+      throw new IOException(
+          destination
+              + " does not allow SSH tunnels, which the manager needs for the API. Set 'AllowTcpForwarding"
+              + " local' in its sshd_config");
+    }
+    return near;
+  }
+
+  @Override
+  public ProcessBuilder shell() throws IOException {
+    ProcessBuilder shell = ssh(List.of("-S", connect()));
+    shell.environment().remove("LC_ALL");
+    return shell;
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    if (master != null) {
+      master.toHandle().destroy();
+    }
+    if (folder != null) {
+      Home.delete(folder);
+    }
+  }
+}

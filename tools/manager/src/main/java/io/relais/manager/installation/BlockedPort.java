@@ -1,0 +1,54 @@
+package io.relais.manager.installation;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/// A node that listens on its cluster port, although other hosts cannot connect to that port.
+public record BlockedPort(Installation target, List<Installation> sources) {
+  /// Tries the connections between all hosts.
+  public static List<BlockedPort> findAmong(List<Installation> all, Steps steps)
+      throws IOException {
+    List<BlockedPort> found = new ArrayList<>();
+    for (Installation target : all) {
+      if (!target.ask("listens", "" + target.instance.ports().cluster()).equals("yes")) {
+        continue;
+      }
+      Set<Installation> failed = ConcurrentHashMap.newKeySet();
+      steps.each(
+          all,
+          source -> {
+            if (source != target && !source.reaches(target)) {
+              failed.add(source);
+            }
+          });
+      if (!failed.isEmpty()) {
+        found.add(new BlockedPort(target, all.stream().filter(failed::contains).toList()));
+      }
+    }
+    return found;
+  }
+
+  /// A node joins only if it can talk to all others. Members may manage without a connection.
+  public boolean affectsNewNode() {
+    return !target.seen().joined() || sources.stream().anyMatch(source -> !source.seen().joined());
+  }
+
+  public static IOException failure(List<BlockedPort> ports) {
+    return new IOException(
+        ports.stream().map(BlockedPort::sentence).collect(Collectors.joining(" "))
+            + " Check that the instances can reach each other at these addresses, and open the port in"
+            + " their firewalls");
+  }
+
+  private String sentence() {
+    return "%s cannot connect to %s at %s."
+        .formatted(
+            sources.stream().map(Installation::name).collect(Collectors.joining(", ")),
+            target.name(),
+            target.instance.peer());
+  }
+}

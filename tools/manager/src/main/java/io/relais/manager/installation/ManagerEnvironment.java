@@ -1,0 +1,101 @@
+package io.relais.manager.installation;
+
+import io.relais.manager.host.Host;
+import io.relais.manager.host.SshHost;
+import io.relais.manager.terraform.TerraformProgram;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// How the manager gets at other machines, at Terraform, and at the time.
+///
+/// Owner: any thread.
+public interface ManagerEnvironment {
+  /// Connects only when the host is first used.
+  Host ssh(
+      String destination,
+      List<String> options,
+      Path knownHosts,
+      Supplier<@Nullable String> sudoPassword);
+
+  /// See [SshHost#hostName].
+  String hostName(String destination, List<String> options) throws IOException;
+
+  /// See [Probes#connect].
+  boolean connect(String address, int port, @Nullable String authority) throws IOException;
+
+  /// Fails unless a node responds at this HTTPS address.
+  void connectToDashboard(URI url, String authority) throws IOException;
+
+  Map<String, String> environment();
+
+  /// @throws IOException if Terraform is not installed
+  TerraformProgram.Launcher terraform() throws IOException;
+
+  /// Like [System#nanoTime].
+  long nanos();
+
+  Instant now();
+
+  void pause(Duration time) throws InterruptedException;
+
+  /// Those of this process.
+  final class Real implements ManagerEnvironment {
+    @Override
+    public Host ssh(
+        String destination,
+        List<String> options,
+        Path knownHosts,
+        Supplier<@Nullable String> sudoPassword) {
+      return new SshHost(destination, options, knownHosts, sudoPassword);
+    }
+
+    @Override
+    public String hostName(String destination, List<String> options) throws IOException {
+      return SshHost.hostName(destination, options);
+    }
+
+    @Override
+    public boolean connect(String address, int port, @Nullable String authority)
+        throws IOException {
+      return Probes.connect(address, port, authority);
+    }
+
+    @Override
+    public void connectToDashboard(URI url, String authority) throws IOException {
+      var _ = Probes.health(url, authority);
+    }
+
+    @Override
+    public Map<String, String> environment() {
+      return System.getenv();
+    }
+
+    @Override
+    public TerraformProgram.Launcher terraform() throws IOException {
+      return TerraformProgram.onPath();
+    }
+
+    @Override
+    public long nanos() {
+      return System.nanoTime();
+    }
+
+    @Override
+    public Instant now() {
+      return Instant.now();
+    }
+
+    @Override
+    public void pause(Duration time) throws InterruptedException {
+      TimeUnit.NANOSECONDS.sleep(time.toNanos());
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.relais.manager.installation;
+
+import io.relais.api.Json;
+import io.relais.manager.host.Programs;
+import io.relais.manager.release.PackageCache;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/// What a package needs of a machine.
+///
+/// @param processor null: the package has no Java of its own
+/// @param glibcMinor 0 for an image, which has its own
+public record PackageNeeds(@Nullable String processor, int glibcMinor) {
+  private static final Pattern GLIBC = Pattern.compile("GLIBC_2\\.(\\d{1,3})");
+  private static final int ELF_MACHINE_OFFSET = 18;
+
+  /// Reads all of it, which also finds a download that was cut off.
+  ///
+  /// @param work an empty folder
+  public static PackageNeeds of(Path file, Path work) throws IOException {
+    boolean isArchive = PackageCache.isArchive(file);
+    Programs.run(
+            Installation.LONG,
+            "tar",
+            "-xf",
+            file.toString(),
+            "-C",
+            work.toString(),
+            "--exclude=*.jar",
+            "--exclude=*.aot",
+            "--exclude=*/native/*",
+            "--strip-components=" + (isArchive ? 1 : 0))
+        .orFail();
+    return isArchive ? ofRuntime(work.resolve("runtime")) : ofImage(work);
+  }
+
+  private static PackageNeeds ofRuntime(Path runtime) throws IOException {
+    Path java = runtime.resolve("bin/java");
+    if (!Files.exists(java)) {
+      return new PackageNeeds(null, 0);
+    }
+    List<Path> libraries;
+    try (Stream<Path> all = Files.walk(runtime)) {
+      libraries =
+          all.filter(one -> one.toString().endsWith(".so") && Files.isRegularFile(one)).toList();
+    }
+    int minor = 0;
+    for (Path library : libraries) {
+      minor =
+          GLIBC
+              .matcher(bytes(library))
+              .results()
+              .mapToInt(found -> Integer.parseInt(found.group(1)))
+              .reduce(minor, Math::max);
+    }
+    return new PackageNeeds(processorOf(bytes(java)), minor);
+  }
+
+  private static String bytes(Path file) throws IOException {
+    return Files.readString(file, StandardCharsets.ISO_8859_1);
+  }
+
+  private static String processorOf(String program) throws IOException {
+    boolean isElf = program.startsWith("\177ELF") && program.length() > ELF_MACHINE_OFFSET;
+    return switch (isElf ? program.codePointAt(ELF_MACHINE_OFFSET) : 0) {
+      case 0x3e -> "amd64";
+      case 0xb7 -> "arm64";
+      default ->
+          throw new IOException(
+              "the Java runtime in the package is not for Linux on amd64 or arm64; specify another"
+                  + " package with --package FILE");
+    };
+  }
+
+  private static PackageNeeds ofImage(Path folder) throws IOException {
+    try {
+      JsonNode manifest = Json.MAPPER.readTree(folder.resolve("manifest.json"));
+      JsonNode configuration =
+          Json.MAPPER.readTree(folder.resolve(manifest.at("/0/Config").asString("")));
+      return new PackageNeeds(configuration.required("architecture").asString(), 0);
+    } catch (JacksonException e) {
+      throw new IOException(
+          "the image does not declare its CPU architecture; use an image built by `relais package --image`",
+          e);
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package io.relais.manager.installation;
+
+import io.relais.api.ApiClient;
+import io.relais.api.ApiFailure;
+import io.relais.api.Json;
+import io.relais.manager.host.Programs;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/// Tests that a group does its job.
+public final class Probes {
+  /// Filters like `#` do not match it.
+  private static final String TOPIC = "$manager/test";
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int ANSWER_MILLIS = 10_000;
+  private static final int HEALTH_MILLIS = 5_000;
+  private static final int TRAVEL_MILLIS = 100;
+  private static final int CONNACK = 0x20;
+
+  /// MQTT 3.1.1, with a clean session and no client ID.
+  private static final String CONNECT = "100c00044d5154540402003c0000";
+
+  private Probes() {}
+
+  /// Sends a QoS 1 message from each node to each node.
+  public static void exchangeMessages(List<Installation> all, Steps steps) throws IOException {
+    String run = "/" + UUID.randomUUID();
+    Set<String> missing = new ConcurrentSkipListSet<>();
+    all.forEach(from -> all.forEach(to -> missing.add(from.name() + " to " + to.name())));
+    var allArrived = new CountDownLatch(missing.size());
+    var problem = new AtomicReference<>("");
+    List<Thread> listeners = new ArrayList<>();
+    for (Installation to : all) {
+      listeners.add(
+          Thread.ofVirtual()
+              .start(
+                  () ->
+                      listen(
+                          to,
+                          payload -> {
+                            if (missing.remove(payload.replace(run, " to " + to.name()))) {
+                              allArrived.countDown();
+                            }
+                          },
+                          problem)));
+    }
+    try {
+      // Again and again, because nothing tells when the listeners are there.
+      boolean arrived =
+          steps.await(
+              TIMEOUT,
+              () -> {
+                for (Installation from : all) {
+                  try {
+                    from.api()
+                        .call(
+                            "POST",
+                            "/api/v1/publish",
+                            Map.of("topic", TOPIC, "payload", from.name() + run, "qos", 1));
+                  } catch (ApiFailure e) {
+                    problem.set("; " + e.getMessage());
+                  }
+                }
+                return arrive(allArrived);
+              });
+      if (!arrived) {
+        throw new IOException(
+            "no message was delivered from " + String.join(", ", missing) + problem.get());
+      }
+    } finally {
+      listeners.forEach(Thread::interrupt);
+    }
+  }
+
+  private static boolean arrive(CountDownLatch messages) throws IOException {
+    try {
+      return messages.await(TRAVEL_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      throw Programs.interrupted();
+    }
+  }
+
+  private static void listen(
+      Installation on, Consumer<String> payloads, AtomicReference<String> problem) {
+    try {
+      on.api()
+          .listen(
+              ApiClient.path("/api/v1/subscribe", Map.of("filter", TOPIC)),
+              (_, event) ->
+                  payloads.accept(Json.MAPPER.readTree(event).path("payload").asString("")));
+    } catch (IOException | ApiFailure e) {
+      problem.set("; " + on.name() + ": " + e.getMessage());
+    }
+  }
+
+  /// Whether a broker answers on this port of loopback.
+  static boolean speaksMqtt(ManagerEnvironment surroundings, int port) {
+    try {
+      var _ = surroundings.connect("127.0.0.1", port, null);
+      return true;
+    } catch (IOException silent) {
+      return false;
+    }
+  }
+
+  /// Connects as a device without a password would. A refusal is an answer too.
+  ///
+  /// @param authority the certificate to trust, as PEM; null: no TLS
+  /// @return whether it was accepted
+  static boolean connect(String address, int port, @Nullable String authority) throws IOException {
+    try (var socket = authority == null ? new Socket() : trusting(authority)) {
+      socket.connect(new InetSocketAddress(address, port), ANSWER_MILLIS);
+      socket.setSoTimeout(ANSWER_MILLIS);
+      socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT));
+      byte[] answer = socket.getInputStream().readNBytes(4);
+      if (answer.length == 0) {
+        throw new IOException("the connection was closed; the node may be draining or not ready");
+      }
+      if (answer.length < 4 || answer[0] != CONNACK) {
+        throw new IOException("the response is not MQTT");
+      }
+      return answer[3] == 0;
+    }
+  }
+
+  /// Requests `/health/ready`, which needs no credentials.
+  ///
+  /// @param authority the certificate to trust for HTTPS, as PEM
+  static JsonNode health(URI dashboard, @Nullable String authority) throws IOException {
+    var request =
+        (HttpURLConnection)
+            dashboard.resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
+    if (authority != null && request instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(trust(authority).getSocketFactory());
+      secure.setRequestProperty("Connection", "close"); // no other request has this factory
+    }
+    request.setConnectTimeout(HEALTH_MILLIS);
+    request.setReadTimeout(HEALTH_MILLIS);
+    try (InputStream body =
+        request.getResponseCode() < 400 ? request.getInputStream() : request.getErrorStream()) {
+      return Json.MAPPER.readTree(body == null ? new byte[0] : body.readNBytes(4_096));
+    } catch (JacksonException e) {
+      throw new IOException("the response is not from Relais", e);
+    }
+  }
+
+  private static Socket trusting(String authority) throws IOException {
+    var socket = (SSLSocket) trust(authority).getSocketFactory().createSocket();
+    var parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    return socket;
+  }
+
+  /// @param authority the only certificate to trust, as PEM
+  static SSLContext trust(String authority) throws IOException {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      store.setCertificateEntry(
+          "authority",
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(
+                  new ByteArrayInputStream(authority.getBytes(StandardCharsets.US_ASCII))));
+      var trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException(
+          "the certificate authority for devices is damaged; restore it from a backup", e);
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.relais.manager.installation;
+
+import io.relais.api.ApiFailure;
+import io.relais.manager.group.Dialog;
+import io.relais.manager.group.Group;
+import io.relais.manager.group.Home;
+import io.relais.manager.host.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+
+/// Runs steps, shows them, and logs them. In a dry run it only shows them, so the plan and the work
+/// are the same code.
+///
+/// Owner: any thread.
+public final class Steps {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final long LOG_BYTES_MAX = 4 << 20;
+
+  public interface Action {
+    void run() throws IOException;
+  }
+
+  public interface Work {
+    void on(Installation one) throws IOException;
+  }
+
+  public interface Condition {
+    boolean holds() throws IOException;
+  }
+
+  public final boolean isDry;
+  public final Dialog dialog;
+  public final ManagerEnvironment surroundings;
+  private final Path log;
+  private boolean canLog = true;
+
+  public Steps(Dialog dialog, Path log, boolean isDry, ManagerEnvironment surroundings) {
+    this.surroundings = surroundings;
+    this.dialog = dialog;
+    this.log = log;
+    this.isDry = isDry;
+  }
+
+  /// Every action has a time limit: that of its script, its API call, or [#await].
+  public void step(String title, Action action) throws IOException {
+    dialog.begins(title);
+    if (isDry) {
+      return;
+    }
+    log(title);
+    long begun = System.nanoTime();
+    boolean succeeded = false;
+    try {
+      action.run();
+      succeeded = true;
+    } catch (IOException | ApiFailure e) {
+      log("failed: " + title + ": " + e.getMessage());
+      throw new IOException(title + ": " + e.getMessage(), e);
+    } finally {
+      dialog.ended(title, succeeded, Duration.ofNanos(System.nanoTime() - begun));
+    }
+  }
+
+  /// A step that changes nothing, and so runs in a dry run too.
+  public void runReadOnly(String title, Action action) throws IOException {
+    step(title, action);
+    if (isDry) {
+      action.run();
+    }
+  }
+
+  public void step(Installation on, String title, Action action) throws IOException {
+    step(on.name() + ": " + title, action);
+  }
+
+  /// Works on all instances at once, and reports all failures together.
+  public void each(List<Installation> all, Work work) throws IOException {
+    Map<String, StringJoiner> failures = new LinkedHashMap<>(); // names by message
+
+    try (ExecutorService threads = Executors.newFixedThreadPool(isDry ? 1 : Group.INSTANCES_MAX)) {
+      List<Future<Boolean>> running =
+          all.stream()
+              .map(
+                  one ->
+                      threads.submit(
+                          () -> {
+                            work.on(one);
+                            return true;
+                          }))
+              .toList();
+      for (int i = 0; i < all.size(); i++) {
+        try {
+          running.get(i).get();
+        } catch (ExecutionException e) {
+          String name = all.get(i).name();
+          failures.computeIfAbsent(message(name, e), _ -> new StringJoiner(", ")).add(name);
+        } catch (InterruptedException _) {
+          throw Programs.interrupted();
+        }
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw new IOException(
+          failures.entrySet().stream()
+              .map(one -> one.getValue() + ": " + one.getKey())
+              .collect(Collectors.joining("\n")));
+    }
+  }
+
+  private static String message(String name, ExecutionException failure) {
+    Throwable cause = failure.getCause();
+    if (!(cause instanceof IOException || cause instanceof ApiFailure)) {
+      throw new IllegalStateException("The work on " + name + " failed", cause);
+    }
+    return String.valueOf(cause.getMessage()).replaceFirst("^" + name + ":? ", "");
+  }
+
+  /// @return false if the time is up
+  public boolean await(Duration limit, Condition condition) throws IOException {
+    long end = surroundings.nanos() + limit.toNanos();
+    while (!condition.holds()) {
+      if (surroundings.nanos() - end > 0) {
+        return false;
+      }
+      pause(POLL_INTERVAL);
+    }
+    return true;
+  }
+
+  public void pause(Duration time) throws IOException {
+    try {
+      surroundings.pause(time);
+    } catch (InterruptedException _) {
+      throw Programs.interrupted();
+    }
+  }
+
+  public synchronized void log(String line) {
+    if (isDry || !canLog) {
+      return;
+    }
+    try {
+      if (Files.size(Home.touch(log)) > LOG_BYTES_MAX) {
+        Files.move(log, log.resolveSibling("log.1"), StandardCopyOption.REPLACE_EXISTING);
+      }
+      Files.writeString(
+          Home.touch(log),
+          Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line + "\n",
+          StandardOpenOption.APPEND);
+    } catch (IOException e) { // no reason to leave an upgrade half done
+      canLog = false;
+      dialog.tell("warning: cannot write the log: " + e);
+    }
+  }
+}

@@ -1,0 +1,255 @@
+package io.relais.manager.secrets;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAKey;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
+
+/// A certificate authority with the elliptic curve P-256, or with RSA of 2048 bits. Its
+/// certificates begin an hour ago, for clocks that are slow, and end with its own.
+///
+/// Owner: the thread that made it.
+public final class CertificateAuthority {
+  /// A cluster stops when its authority ends, so that must outlast its machines.
+  public static final Duration CLUSTER_LIFETIME = Duration.ofDays(30 * 365);
+
+  private final KeyPair keys;
+  private final X509Certificate certificate;
+
+  /// A certificate and its private key, both as PEM.
+  public record Issued(String certificatePem, String keyPem) {}
+
+  private CertificateAuthority(KeyPair keys, X509Certificate certificate) {
+    this.keys = keys;
+    this.certificate = certificate;
+  }
+
+  public static CertificateAuthority create(String commonName, Duration lifetime) {
+    return create(commonName, lifetime, "EC");
+  }
+
+  /// @param algorithm of its keys and of those that it issues: `EC` or `RSA`
+  public static CertificateAuthority create(
+      String commonName, Duration lifetime, String algorithm) {
+    return checked(
+        () -> {
+          KeyPair keys = newKeys(algorithm);
+          X509v3CertificateBuilder builder =
+              builder(name(commonName), name(commonName), keys, Instant.now().plus(lifetime));
+          JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
+          builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+          builder.addExtension(
+              Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+          builder.addExtension(
+              Extension.subjectKeyIdentifier,
+              false,
+              identifiers.createSubjectKeyIdentifier(keys.getPublic()));
+          return new CertificateAuthority(keys, sign(builder, keys.getPrivate()));
+        });
+  }
+
+  /// Continues an authority that was kept.
+  public static CertificateAuthority of(Issued kept) throws GeneralSecurityException {
+    var certificate =
+        (X509Certificate)
+            CertificateFactory.getInstance("X.509")
+                .generateCertificate(
+                    new ByteArrayInputStream(
+                        kept.certificatePem.getBytes(StandardCharsets.US_ASCII)));
+    byte[] key = Base64.getMimeDecoder().decode(kept.keyPem.replaceAll("-----[A-Z ]+-----", ""));
+    var authority =
+        new CertificateAuthority(
+            new KeyPair(
+                certificate.getPublicKey(),
+                KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key))),
+            certificate);
+    if (!authority.isWhole()) {
+      throw new GeneralSecurityException("the private key does not match the certificate");
+    }
+    return authority;
+  }
+
+  /// Its own certificate and key, to keep it.
+  public Issued kept() {
+    return new Issued(certificatePem(), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+  }
+
+  public String certificatePem() {
+    return checked(() -> pem("CERTIFICATE", certificate.getEncoded()));
+  }
+
+  /// A certificate for a server that is reached by these names and addresses; the first is its
+  /// common name.
+  public Issued issueServer(List<String> hosts) {
+    GeneralName[] names =
+        hosts.stream().map(CertificateAuthority::alternativeName).toArray(GeneralName[]::new);
+    return issue(hosts.getFirst(), new GeneralNames(names), end(), KeyPurposeId.id_kp_serverAuth);
+  }
+
+  public Issued issueClient(String commonName) {
+    return issue(commonName, null, end(), KeyPurposeId.id_kp_clientAuth);
+  }
+
+  /// A certificate for a node of a cluster, which both accepts connections and opens them.
+  public Issued issueNode(String name) {
+    return issueNode(name, end());
+  }
+
+  /// @param end it ends then, or with the authority
+  public Issued issueNode(String name, Instant end) {
+    return issue(
+        name,
+        null,
+        end.isBefore(end()) ? end : end(),
+        KeyPurposeId.id_kp_serverAuth,
+        KeyPurposeId.id_kp_clientAuth);
+  }
+
+  public Instant end() {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  /// Whether its key belongs to its certificate.
+  private boolean isWhole() throws GeneralSecurityException {
+    Signature signature = Signature.getInstance("SHA256withECDSA");
+    signature.initSign(keys.getPrivate());
+    byte[] signed = signature.sign();
+    signature.initVerify(keys.getPublic());
+    return signature.verify(signed);
+  }
+
+  private Issued issue(
+      String commonName,
+      @Nullable GeneralNames alternatives,
+      Instant end,
+      KeyPurposeId... purposes) {
+    return checked(
+        () -> {
+          KeyPair own = newKeys(keys.getPublic().getAlgorithm());
+          X509v3CertificateBuilder builder =
+              builder(
+                  X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
+                  name(commonName),
+                  own,
+                  end);
+          JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
+          builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+          builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+          builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+          builder.addExtension(
+              Extension.subjectKeyIdentifier,
+              false,
+              identifiers.createSubjectKeyIdentifier(own.getPublic()));
+          builder.addExtension(
+              Extension.authorityKeyIdentifier,
+              false,
+              identifiers.createAuthorityKeyIdentifier(keys.getPublic()));
+          if (alternatives != null) {
+            builder.addExtension(Extension.subjectAlternativeName, false, alternatives);
+          }
+          return new Issued(
+              pem("CERTIFICATE", sign(builder, keys.getPrivate()).getEncoded()),
+              pem("PRIVATE KEY", own.getPrivate().getEncoded()));
+        });
+  }
+
+  private static X509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, KeyPair keys, Instant end) {
+    Instant now = Instant.now();
+    return new JcaX509v3CertificateBuilder(
+        issuer,
+        new BigInteger(127, new SecureRandom()).add(BigInteger.ONE),
+        Date.from(now.minus(Duration.ofHours(1))),
+        Date.from(end),
+        subject,
+        keys.getPublic());
+  }
+
+  private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey by)
+      throws OperatorCreationException, GeneralSecurityException {
+    return new JcaX509CertificateConverter()
+        .getCertificate(
+            builder.build(
+                new JcaContentSignerBuilder(
+                        by instanceof RSAKey ? "SHA256withRSA" : "SHA256withECDSA")
+                    .build(by)));
+  }
+
+  private static KeyPair newKeys(String algorithm) throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+    generator.initialize(
+        algorithm.equals("RSA")
+            ? new RSAKeyGenParameterSpec(2048, RSAKeyGenParameterSpec.F4)
+            : new ECGenParameterSpec("secp256r1"));
+    return generator.generateKeyPair();
+  }
+
+  private static GeneralName alternativeName(String host) {
+    try {
+      InetAddress.ofLiteral(host);
+      return new GeneralName(GeneralName.iPAddress, host);
+    } catch (IllegalArgumentException notAnAddress) {
+      return new GeneralName(GeneralName.dNSName, host);
+    }
+  }
+
+  private static X500Name name(String commonName) {
+    return new X500NameBuilder().addRDN(BCStyle.CN, commonName).build();
+  }
+
+  private static String pem(String label, byte[] der) {
+    String body =
+        Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(label, body, label);
+  }
+
+  private interface Making<T> {
+    T make() throws GeneralSecurityException, OperatorCreationException, IOException;
+  }
+
+  /// P-256 and RSA are in every JDK: their absence is a broken machine, not something to handle.
+  private static <T> T checked(Making<T> making) {
+    try {
+      return making.make();
+    } catch (GeneralSecurityException | OperatorCreationException | IOException broken) {
+      throw new IllegalStateException(
+          "this JDK cannot create certificates: " + broken.getMessage(), broken);
+    }
+  }
+}

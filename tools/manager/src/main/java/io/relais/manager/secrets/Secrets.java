@@ -1,0 +1,238 @@
+package io.relais.manager.secrets;
+
+import static io.relais.manager.group.GroupFiles.BACKUP_PASSPHRASE;
+import static io.relais.manager.group.GroupFiles.FIRST_PASSWORD;
+import static io.relais.manager.group.GroupFiles.FOR_DEVICES;
+
+import io.relais.manager.group.GroupFiles;
+import io.relais.manager.group.PrivateFile;
+import io.relais.manager.group.ShortHash;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The identity, passwords and certificates of a group, each in a file. They are made when they are
+/// first needed.
+///
+/// Owner: its lock. Only the manager that holds the group's lock may make one.
+public final class Secrets {
+  private static final String AUTHORITY = "authority";
+  private static final String NEXT = "next-authority";
+  private static final String OLD = "old-authority";
+
+  private final GroupFiles files;
+
+  public Secrets(GroupFiles files) {
+    this.files = files;
+  }
+
+  /// Tells this group from others with the same name.
+  public String id() throws IOException {
+    return random("id", 4);
+  }
+
+  public String firstPassword() throws IOException {
+    return random(FIRST_PASSWORD, 10);
+  }
+
+  /// Encrypts the key for stored secrets in the backups of the group.
+  public String backupPassphrase() throws IOException {
+    return random(BACKUP_PASSPHRASE, 16);
+  }
+
+  /// The first password, if nobody has been shown it yet.
+  public synchronized @Nullable String showOnce() throws IOException {
+    if (read("password-shown") != null) {
+      return null;
+    }
+    write("password-shown", Instant.now().toString());
+    return firstPassword();
+  }
+
+  public @Nullable String apiKey() throws IOException {
+    return read("api-key");
+  }
+
+  public void setApiKey(String key) throws IOException {
+    write("api-key", key);
+  }
+
+  private synchronized CertificateAuthority.Issued authority() throws IOException {
+    CertificateAuthority.Issued kept = issued(AUTHORITY);
+    return kept == null ? newAuthority(AUTHORITY) : kept;
+  }
+
+  private CertificateAuthority.Issued newAuthority(String name) throws IOException {
+    return keep(
+        name,
+        CertificateAuthority.create(
+                "Relais group " + files.name(), CertificateAuthority.CLUSTER_LIFETIME)
+            .kept());
+  }
+
+  /// The certificates that the nodes trust: that of the authority, and of the next or the last one
+  /// while it changes.
+  public synchronized String trusted() throws IOException {
+    Set<String> all = new LinkedHashSet<>(List.of(authority().certificatePem()));
+    for (String other : List.of(NEXT, OLD)) {
+      String certificate = read(other + ".crt");
+      if (certificate != null) {
+        all.add(certificate + "\n");
+      }
+    }
+    return String.join("", all);
+  }
+
+  // The steps of a change of the authority. The files say how far it is, and each step can be
+  // repeated.
+
+  public synchronized boolean isChangingAuthority() throws IOException {
+    return hasNextAuthority() || read(OLD + ".crt") != null;
+  }
+
+  public synchronized boolean hasNextAuthority() throws IOException {
+    return read(NEXT + ".crt") != null;
+  }
+
+  public synchronized void addNextAuthority() throws IOException {
+    var _ = newAuthority(NEXT);
+  }
+
+  public synchronized void useNextAuthority(List<String> nodes) throws IOException {
+    if (read(OLD + ".crt") == null) {
+      write(OLD + ".crt", authority().certificatePem());
+    }
+    var _ = keep(AUTHORITY, Objects.requireNonNull(issued(NEXT)));
+    for (String node : nodes) {
+      forget(node);
+    }
+    delete(NEXT);
+  }
+
+  public synchronized void dropOldAuthority() throws IOException {
+    delete(OLD);
+  }
+
+  /// For a stopped cluster, which needs no steps. New certificates are issued when they are needed.
+  public synchronized void discardAuthority(List<String> nodes) throws IOException {
+    for (String name : List.of(NEXT, OLD, AUTHORITY)) {
+      delete(name);
+    }
+    for (String node : nodes) {
+      forget(node);
+    }
+  }
+
+  public synchronized CertificateAuthority.Issued certificate(String node) throws IOException {
+    return issueOnce("node-" + node, authority(), by -> by.issueNode(node));
+  }
+
+  /// Devices have an authority of their own, so that the cluster can change its one without them.
+  public synchronized CertificateAuthority.Issued devicesAuthority() throws IOException {
+    CertificateAuthority.Issued kept = issued(FOR_DEVICES);
+    if (kept == null && read(FOR_DEVICES + ".key") != null) {
+      throw new IOException(
+          files.devicesAuthority()
+              + " is missing, and devices trust no other CA; restore the file. To create a new CA instead,"
+              + " also delete the old CA's private key");
+    }
+    return kept == null ? newAuthority(FOR_DEVICES) : kept;
+  }
+
+  /// The certificate of the devices' CA; null if the group has never needed that CA.
+  public @Nullable String existingDevicesAuthority() throws IOException {
+    return read(FOR_DEVICES + ".crt");
+  }
+
+  /// What a node shows to devices.
+  public CertificateAuthority.Issued serverCertificate(String address) throws IOException {
+    return issueForDevices("server-", List.of(address));
+  }
+
+  /// Also valid at the near end of an SSH tunnel.
+  public CertificateAuthority.Issued dashboardCertificate(String address) throws IOException {
+    return issueForDevices("dashboard-", List.of(address, "127.0.0.1", "localhost"));
+  }
+
+  private synchronized CertificateAuthority.Issued issueForDevices(
+      String prefix, List<String> hosts) throws IOException {
+    CertificateAuthority.Issued authority = devicesAuthority();
+    return issueOnce(
+        prefix + ShortHash.of(hosts.getFirst() + authority.certificatePem()),
+        authority,
+        by -> by.issueServer(hosts));
+  }
+
+  private CertificateAuthority.Issued issueOnce(
+      String name,
+      CertificateAuthority.Issued authority,
+      Function<CertificateAuthority, CertificateAuthority.Issued> issue)
+      throws IOException {
+    CertificateAuthority.Issued kept = issued(name);
+    try {
+      return kept == null ? keep(name, issue.apply(CertificateAuthority.of(authority))) : kept;
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException(
+          "The certificate authority files in "
+              + files.folder()
+              + " are damaged; restore them from a backup",
+          e);
+    }
+  }
+
+  /// A later node with this name gets a new key.
+  public void forget(String node) throws IOException {
+    delete("node-" + node);
+  }
+
+  private void delete(String name) throws IOException {
+    for (String ending : List.of(".crt", ".key")) {
+      Files.deleteIfExists(files.folder().resolve(name + ending));
+    }
+  }
+
+  private CertificateAuthority.@Nullable Issued issued(String name) throws IOException {
+    String certificate = read(name + ".crt");
+    return certificate == null
+        ? null
+        : new CertificateAuthority.Issued(
+            certificate + "\n", Files.readString(files.folder().resolve(name + ".key")));
+  }
+
+  private CertificateAuthority.Issued keep(String name, CertificateAuthority.Issued issued)
+      throws IOException {
+    write(name + ".key", issued.keyPem());
+    write(name + ".crt", issued.certificatePem());
+    return issued;
+  }
+
+  private synchronized String random(String name, int bytes) throws IOException {
+    String value = read(name);
+    if (value == null) {
+      byte[] bits = new byte[bytes];
+      new SecureRandom().nextBytes(bits);
+      value = HexFormat.of().formatHex(bits);
+      write(name, value);
+    }
+    return value;
+  }
+
+  private @Nullable String read(String name) throws IOException {
+    Path file = files.folder().resolve(name);
+    return Files.exists(file) ? Files.readString(file).strip() : null;
+  }
+
+  private void write(String name, String text) throws IOException {
+    PrivateFile.replace(files.folder().resolve(name), text.strip() + "\n");
+  }
+}

@@ -1,0 +1,7 @@
+/// Creates and stores the passwords and certificates of a group. Start with `Secrets`.
+///
+/// This package is internal.
+@NullMarked
+package io.relais.manager.secrets;
+
+import org.jspecify.annotations.NullMarked;

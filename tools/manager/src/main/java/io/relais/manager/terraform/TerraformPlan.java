@@ -1,0 +1,94 @@
+package io.relais.manager.terraform;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/// What Terraform would do, as `terraform show -json` describes it.
+public record TerraformPlan(JsonNode json) {
+  /// The beginning of each address, which tells the user nothing.
+  public static final String MODULE = "module.machines.";
+
+  /// What happens to a machine.
+  public enum Fate {
+    KEPT,
+    /// The machine is, or another resource with its name as the key.
+    DELETED,
+    /// The user has asked for a new one with `terraform taint`.
+    TAINTED,
+    /// Terraform does not find it.
+    MISSING
+  }
+
+  private Stream<JsonNode> resources() {
+    return json.path("resource_changes").valueStream();
+  }
+
+  private static String action(JsonNode resource) {
+    JsonNode actions = resource.at("/change/actions");
+    return actions.size() > 1 ? "replace" : actions.path(0).asString("");
+  }
+
+  /// The values that the resources of a type will have.
+  ///
+  /// @param actions a pattern for what happens to them
+  public Stream<JsonNode> after(String type, String actions) {
+    return resources()
+        .filter(one -> one.path("type").asString("").equals(type) && action(one).matches(actions))
+        .map(one -> one.at("/change/after"))
+        .filter(JsonNode::isObject);
+  }
+
+  public Fate fate(String name, String id) {
+    List<JsonNode> machine =
+        resources().filter(one -> one.at("/change/before/id").asString("").equals(id)).toList();
+    if (machine.isEmpty()) {
+      return Fate.MISSING;
+    }
+    if (machine.stream().anyMatch(TerraformPlan::isTainted)) {
+      return Fate.TAINTED;
+    }
+    return resources()
+            .filter(
+                one ->
+                    machine.contains(one)
+                        || one.path("address").asString("").contains("[\"" + name + "\"]"))
+            .anyMatch(one -> action(one).matches("delete|replace") && !isTainted(one))
+        ? Fate.DELETED
+        : Fate.KEPT;
+  }
+
+  private static boolean isTainted(JsonNode resource) {
+    return resource.path("action_reason").asString("").equals("replace_because_tainted");
+  }
+
+  /// One line for each resource that changes.
+  public List<String> changes() {
+    return resources()
+        .filter(one -> !action(one).matches("no-op|read"))
+        .map(
+            one ->
+                "  %-7s %s%s"
+                    .formatted(
+                        action(one),
+                        one.path("address").asString("").replace(MODULE, ""),
+                        details(one)))
+        .toList();
+  }
+
+  /// The names of what changes, or the type that decides the price.
+  private static String details(JsonNode resource) {
+    JsonNode before = resource.at("/change/before");
+    JsonNode after = resource.at("/change/after");
+    Stream<String> words =
+        before.isObject()
+            ? after.propertyNames().stream()
+                .filter(name -> !after.path(name).equals(before.path(name)))
+            : Stream.of("type", "instance_type", "server_type", "machine_type")
+                .map(name -> after.path(name).asString(""))
+                .filter(type -> type.matches("[\\w.-]+"));
+    String all = words.collect(Collectors.joining(", "));
+    return all.isEmpty() ? "" : " (" + all + ")";
+  }
+}
