@@ -1,7 +1,7 @@
 package io.relais.cluster;
 
 import io.relais.cluster.health.NodeProblem;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.membership.KnownMembers;
@@ -522,7 +522,7 @@ public final class ClusterControl {
     if (node.equals(log.leader()) && !fit.isEmpty()) {
       try {
         log.transferLeadership(fit.getFirst());
-      } catch (LogFailure e) {
+      } catch (LogException e) {
         LOG.warn("This node could not hand over the leadership: {}", e.getMessage());
       }
     }
@@ -591,7 +591,7 @@ public final class ClusterControl {
       return "";
     } catch (Refused e) {
       return String.valueOf(e.getMessage());
-    } catch (LogFailure e) {
+    } catch (LogException e) {
       LOG.debug("{} of {} has failed", change, member, e);
       return e.getMessage() + ". Try again";
     }

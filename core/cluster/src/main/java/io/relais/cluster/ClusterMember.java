@@ -39,7 +39,7 @@ import io.relais.cluster.state.NodeState;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.storage.ClusterFormats;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -156,9 +156,9 @@ final class ClusterMember {
     problems.update(own, cluster.nodes(), peers.claims().clones());
     String unreadable = openLog == null ? null : openLog.takeReadFailure();
     if (unreadable != null) { // the next start inspects the log, and decides whether it is corrupt
-      health.onDamage(StoreFailure.readError(unreadable, null));
+      health.onDamage(StoreException.readError(unreadable, null));
     }
-    StoreFailure damage = started() == null ? null : health.failure();
+    StoreException damage = started() == null ? null : health.failure();
     // At its other steps, the start opens a closed log again.
     boolean needsLog = started() != null || startup.currentStep() == Startup.Step.WITNESS;
     monitor.onLog(needsLog && openLog != null ? openLog.closeReason() : null);

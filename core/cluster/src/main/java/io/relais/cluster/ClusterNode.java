@@ -98,7 +98,7 @@ public final class ClusterNode {
 
   /// Opens the store. Returns when this node has caught up with the others, which needs a majority.
   ///
-  /// @param failed called if the node must stop, for example with `NodeRemoved`
+  /// @param failed called if the node must stop, for example with `NodeRemovedException`
   /// @throws IOException if this node cannot be part of the cluster. The message says why
   public static Store open(ClusterSettings settings, Engines engines, Consumer<Throwable> failed)
       throws IOException, InterruptedException {

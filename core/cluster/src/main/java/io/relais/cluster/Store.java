@@ -27,7 +27,7 @@ import io.relais.storage.StateSizes;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.Streams;
 import io.relais.storage.Users;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,7 +111,7 @@ public final class Store implements AutoCloseable {
                 () -> {
                   try {
                     order.run(() -> closing);
-                  } catch (StoreFailure e) {
+                  } catch (StoreException e) {
                     failed.accept(e);
                   } catch (RuntimeException | Error e) {
                     LOG.error("The applier failed", e);
@@ -126,7 +126,7 @@ public final class Store implements AutoCloseable {
   /// @param tables are closed with the store
   /// @param reserveBytes how much of the disk must stay free. If less is free, messages are refused
   /// @param failed called if the applier has failed. The node must then stop
-  /// @throws StoreFailure if the tables cannot be read or written
+  /// @throws StoreException if the tables cannot be read or written
   public static Store ofSingleNode(
       String node, Tables tables, long reserveBytes, Consumer<Throwable> failed) {
     var own = new NodeState(tables, Clock.SYSTEM);
@@ -404,12 +404,12 @@ public final class Store implements AutoCloseable {
   /// the disk needs to read the whole store.
   ///
   /// @param into a folder that does not exist yet, on the same disk
-  /// @throws StoreFailure also if the store is damaged
+  /// @throws StoreException also if the store is damaged
   public void checkpoint(Path into) {
     try {
       own.tables.checkpoint(into);
       verifyCheckpoint(into);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       if (e.isDamage()) {
         health.onDamage(e);
       }
@@ -420,7 +420,7 @@ public final class Store implements AutoCloseable {
   private void verifyCheckpoint(Path copy) {
     try {
       own.tables.verifyCheckpoint(copy);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       own.tables.verify(); // its error names the original file, which the operator can find
       throw e;
     }

@@ -21,10 +21,10 @@ public final class SavedText {
   private static final char UNKNOWN = '\uFFFD';
 
   /// The message continues a sentence that begins with the file.
-  public static final class Undecodable extends IOException {
+  public static final class UndecodableTextException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private Undecodable(int line) {
+    private UndecodableTextException(int line) {
       super("is not UTF-8 text in line " + line + "; save it as UTF-8");
     }
   }
@@ -37,18 +37,19 @@ public final class SavedText {
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
   }
 
-  public static String strict(byte[] bytes) throws Undecodable {
+  public static String strict(byte[] bytes) throws UndecodableTextException {
     return checked(bytes, unused -> false);
   }
 
   /// Tolerates bytes of another encoding in comments, which begin with `#`.
-  public static String withComments(byte[] bytes) throws Undecodable {
+  public static String withComments(byte[] bytes) throws UndecodableTextException {
     return checked(
         bytes, before -> before.startsWith("#") || before.contains(" #") || before.contains("\t#"));
   }
 
   /// @param isHarmless gets the part of a line before its first wrong byte
-  private static String checked(byte[] bytes, Predicate<String> isHarmless) throws Undecodable {
+  private static String checked(byte[] bytes, Predicate<String> isHarmless)
+      throws UndecodableTextException {
     String text = lenient(bytes);
     if (text.indexOf(UNKNOWN) < 0 || isWhole(bytes)) {
       return text;
@@ -58,7 +59,7 @@ public final class SavedText {
       number++;
       int wrong = line.indexOf(UNKNOWN);
       if (wrong >= 0 && !isHarmless.test(line.substring(0, wrong))) {
-        throw new Undecodable(number);
+        throw new UndecodableTextException(number);
       }
     }
     return text;
@@ -96,7 +97,7 @@ public final class SavedText {
         throw new IOException(file + " is empty, or larger than 64 KiB");
       }
       return text;
-    } catch (Undecodable e) {
+    } catch (UndecodableTextException e) {
       throw new IOException(file + " " + e.getMessage(), e);
     } catch (FileSystemException e) {
       throw new IOException(file + " does not exist, or this user may not read it", e);

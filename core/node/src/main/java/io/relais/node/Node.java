@@ -25,7 +25,7 @@ import io.relais.node.builtin.ReloadFeature;
 import io.relais.node.builtin.SecretsFeature;
 import io.relais.node.builtin.TenantsFeature;
 import io.relais.node.configuration.ChangeReview;
-import io.relais.node.configuration.ConfigurationCalls;
+import io.relais.node.configuration.ConfigurationEndpoints;
 import io.relais.node.configuration.IsolatedCopy;
 import io.relais.node.configuration.LiveConfiguration;
 import io.relais.node.configuration.Reloads;
@@ -330,7 +330,7 @@ public final class Node implements FeatureHost, AutoCloseable {
         rpc,
         new CatchUp(administration, rpc, clock),
         new Refusals(),
-        new ConfigurationCalls(running(), administration, schema(), secrets(), review, audit));
+        new ConfigurationEndpoints(running(), administration, schema(), secrets(), review, audit));
   }
 
   /// The node for plugins and programs. A node without them does not pay for it. The first call

@@ -2,7 +2,7 @@ package io.relais.storage;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import java.io.EOFException;
 import java.io.IOException;
@@ -119,7 +119,7 @@ public final class Backup {
       } catch (ZipException e) {
         directory.deleteImport();
         throw new IOException("The backup is damaged: " + e.getMessage(), e);
-      } catch (IOException | StoreFailure e) {
+      } catch (IOException | StoreException e) {
         directory.deleteImport();
         throw e;
       }

@@ -5,7 +5,7 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.SubscriptionFilter.Kind;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -235,7 +235,7 @@ public final class CommandCodec {
     }
   }
 
-  /// @throws StoreFailure if this version does not know the command, or it is damaged
+  /// @throws StoreException if this version does not know the command, or it is damaged
   public static Command read(ByteReader from) {
     int kind = from.u1();
     return switch (kind) {
@@ -338,7 +338,7 @@ public final class CommandCodec {
           new Command.ReplaceDocument(from.string(), from.string(), from.string(), from.string());
       case DROP_DOCUMENT -> new Command.DropDocument(from.string(), from.string());
       default ->
-          throw new StoreFailure(
+          throw new StoreException(
               "A command has the unknown type " + kind + ": it was written by a newer version");
     };
   }
@@ -440,7 +440,7 @@ public final class CommandCodec {
   private static Command.Parting parting(int ordinal) {
     Command.Parting[] all = Command.Parting.values();
     if (ordinal >= all.length) {
-      throw new StoreFailure("Unknown type of client disconnect: " + ordinal);
+      throw new StoreException("Unknown type of client disconnect: " + ordinal);
     }
     return all[ordinal];
   }
@@ -475,7 +475,7 @@ public final class CommandCodec {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new StoreFailure("A command has the invalid filter '" + text + "'", e);
+      throw new StoreException("A command has the invalid filter '" + text + "'", e);
     }
   }
 
@@ -492,7 +492,7 @@ public final class CommandCodec {
   private static SubscriptionFilter filterOf(Kind kind, ByteReader from) {
     SubscriptionFilter filter = filter(from);
     if (filter.kind() != kind) {
-      throw new StoreFailure("A command needs a " + kind + " filter, but has " + filter.text());
+      throw new StoreException("A command needs a " + kind + " filter, but has " + filter.text());
     }
     return filter;
   }
@@ -501,7 +501,7 @@ public final class CommandCodec {
   private static SubscriptionFilter group(ByteReader from) {
     SubscriptionFilter filter = filter(from);
     if (!filter.isShared()) {
-      throw new StoreFailure("A command needs a shared group, but has " + filter.text());
+      throw new StoreException("A command needs a shared group, but has " + filter.text());
     }
     return filter;
   }
@@ -552,7 +552,7 @@ public final class CommandCodec {
   private static int count(ByteReader from, int itemBytes) {
     int count = from.variableInt();
     if (count > from.left() / itemBytes) {
-      throw new StoreFailure("A command has %d items in %d bytes".formatted(count, from.left()));
+      throw new StoreException("A command has %d items in %d bytes".formatted(count, from.left()));
     }
     return count;
   }

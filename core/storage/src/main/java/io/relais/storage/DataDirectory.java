@@ -1,6 +1,6 @@
 package io.relais.storage;
 
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
@@ -358,7 +358,7 @@ public final class DataDirectory implements AutoCloseable {
     if (hasTables()) {
       try {
         migration.prepare(engine);
-      } catch (StoreFailure e) {
+      } catch (StoreException e) {
         throw damaged(String.valueOf(e.getMessage()));
       }
     }
@@ -415,7 +415,7 @@ public final class DataDirectory implements AutoCloseable {
   /// Opens existing tables only for reading. If they need a migration, these are the tables of a
   /// migrated copy, which [#close] deletes.
   ///
-  /// @throws StoreFailure if they are damaged
+  /// @throws StoreException if they are damaged
   public Tables openTablesToRead(long cacheBytes) throws IOException {
     return engine.openToRead(needsMigration() ? migration.prepare(engine) : state(), cacheBytes);
   }

@@ -1,7 +1,7 @@
 package io.relais.storage;
 
 import io.relais.storage.table.ByteReader;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -118,7 +118,7 @@ final class MessagePool {
       Keys.number(batch.key, Keys.REFERENCES, id);
       byte[] stored = batch.get();
       if (stored == null) {
-        throw new StoreFailure("Message " + id + " is referenced but missing");
+        throw new StoreException("Message " + id + " is referenced but missing");
       }
       var record = new ByteReader(stored);
       int references = record.variableInt();
@@ -145,7 +145,7 @@ final class MessagePool {
     Keys.number(batch.key, Keys.POOLED, id);
     byte[] stored = batch.get();
     if (stored == null) {
-      throw new StoreFailure("Message " + id + " is referenced but missing");
+      throw new StoreException("Message " + id + " is referenced but missing");
     }
     return Records.readMessage(new ByteReader(stored));
   }

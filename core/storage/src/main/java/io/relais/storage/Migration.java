@@ -1,6 +1,6 @@
 package io.relais.storage;
 
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class Migration {
   /// Makes the migrated copy, and syncs it.
   ///
   /// @return its folder
-  /// @throws StoreFailure if the original is damaged
+  /// @throws StoreException if the original is damaged
   /// @throws IOException if the copy cannot be written
   Path prepare(TableEngine engine) throws IOException {
     verifyOriginal(engine);
@@ -46,7 +46,7 @@ final class Migration {
       }
       PrivateFiles.syncAll(copy);
       return copy;
-    } catch (IOException | StoreFailure e) {
+    } catch (IOException | StoreException e) {
       discard();
       throw new IOException(
           "The data directory %s has an old format, and a copy in the new format cannot be created there: %s. Its data is unchanged; make room on the disk or repair it, and try again"
@@ -58,7 +58,7 @@ final class Migration {
   private void verifyOriginal(TableEngine engine) throws IOException {
     List<TableEngine.Damage> damages = engine.checkLog(state);
     if (!damages.isEmpty()) {
-      throw new StoreFailure(damages.getFirst().toString());
+      throw new StoreException(damages.getFirst().toString());
     }
     try (Tables original = engine.openToRead(state, CACHE_BYTES)) {
       original.verify();

@@ -6,7 +6,7 @@ import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,19 +18,19 @@ public final class Records {
 
   private Records() {}
 
-  /// @throws StoreFailure if the text is not a valid filter
+  /// @throws StoreException if the text is not a valid filter
   public static SubscriptionFilter filter(String text) {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new StoreFailure("The store has the invalid filter '" + text + "'", e);
+      throw new StoreException("The store has the invalid filter '" + text + "'", e);
     }
   }
 
   private static int qos(int flags) {
     int qos = flags & 3;
     if (qos == 3) {
-      throw new StoreFailure("A record has QoS 3, which does not exist");
+      throw new StoreException("A record has QoS 3, which does not exist");
     }
     return qos;
   }
@@ -136,7 +136,7 @@ public final class Records {
     if ((flags & IDS) != 0) {
       int count = from.variableInt();
       if (count > from.left()) { // checked before the array is made
-        throw new StoreFailure(
+        throw new StoreException(
             "An entry has %d subscription identifiers in %d bytes".formatted(count, from.left()));
       }
       ids = new int[count];
@@ -256,7 +256,7 @@ public final class Records {
       }
       case 'y' -> new Command.Due.DelayedDue(at, number);
       case 'r' -> new Command.Due.RetainedExpired(from.string(), at, number);
-      default -> throw new StoreFailure("Unknown type of scheduled event: " + kind);
+      default -> throw new StoreException("Unknown type of scheduled event: " + kind);
     };
   }
 }

@@ -1,6 +1,6 @@
 package io.relais.storage;
 
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 
 /// Where a `$replay` subscription continues.
 ///
@@ -18,18 +18,18 @@ public record ReplayPosition(long stream, long offset, long sinceMillis) {
     return stream + " " + offset + " " + sinceMillis;
   }
 
-  /// @throws StoreFailure if this is not the text of a position
+  /// @throws StoreException if this is not the text of a position
   public static ReplayPosition parse(String text) {
     String[] parts = text.split(" ", -1);
     String problem = "The position of a replay is '" + text + "'; it must be three numbers";
     if (parts.length != 3) {
-      throw new StoreFailure(problem);
+      throw new StoreException(problem);
     }
     try {
       return new ReplayPosition(
           Long.parseLong(parts[0]), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
     } catch (NumberFormatException e) {
-      throw new StoreFailure(problem, e);
+      throw new StoreException(problem, e);
     }
   }
 }

@@ -4,7 +4,7 @@ import io.relais.protocol.Mount;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -69,7 +69,7 @@ final class Sessions {
   private static StoredSession ofQueue(Map<Long, StoredSession> byQueue, long queue) {
     StoredSession session = byQueue.get(queue);
     if (session == null) {
-      throw new StoreFailure("Queue " + queue + " has records but belongs to no session");
+      throw new StoreException("Queue " + queue + " has records but belongs to no session");
     }
     return session;
   }

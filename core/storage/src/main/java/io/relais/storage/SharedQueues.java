@@ -3,7 +3,7 @@ package io.relais.storage;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +148,7 @@ final class SharedQueues {
   /// Adds a member that is already in the tables.
   void rejoin(String clientId, StoredSubscription subscription) {
     if (subscription.qos() > 0 && subscriptions.queue(subscription.filter()) == null) {
-      throw new StoreFailure(
+      throw new StoreException(
           "The shared group " + subscription.filter().text() + " has lost its queue");
     }
     join(clientId, subscription);

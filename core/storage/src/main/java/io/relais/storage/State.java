@@ -106,7 +106,7 @@ public final class State implements KeptState, AutoCloseable {
   /// Restores the state from the tables.
   ///
   /// @param progress is told from time to time what has been restored
-  /// @throws StoreFailure if the tables cannot be read
+  /// @throws StoreException if the tables cannot be read
   public static State open(Tables tables, Effects effects, Consumer<String> progress) {
     var state = new State(tables, effects);
     state.restore(new Restoration(tables, progress));

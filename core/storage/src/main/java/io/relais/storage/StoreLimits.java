@@ -2,7 +2,7 @@ package io.relais.storage;
 
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.IntToLongFunction;
@@ -122,7 +122,7 @@ public record StoreLimits(
           from.variableInt(),
           from.variable());
     } catch (IllegalArgumentException e) {
-      throw new StoreFailure("The stored limits are invalid: " + e.getMessage(), e);
+      throw new StoreException("The stored limits are invalid: " + e.getMessage(), e);
     }
   }
 

@@ -7,7 +7,7 @@ import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.SubscriptionFilter.Kind;
 import io.relais.storage.table.ByteReader;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -59,7 +59,7 @@ final class Subscriptions {
           String filter = new String(parts.rest(), UTF_8);
           StoredSession session = sessions.get(clientId);
           if (session == null) {
-            throw new StoreFailure(
+            throw new StoreException(
                 "Client '%s' has the subscription '%s' but no session".formatted(clientId, filter));
           }
           restore(

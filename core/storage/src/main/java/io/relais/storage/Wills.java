@@ -2,7 +2,7 @@ package io.relais.storage;
 
 import io.relais.storage.Command.StoredWill;
 import io.relais.storage.table.ByteReader;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ final class Wills {
     Keys.text(batch.key, Keys.WILL, session.clientId);
     byte[] stored = batch.get();
     if (stored == null) {
-      throw new StoreFailure("The will of client '" + session.clientId + "' is missing");
+      throw new StoreException("The will of client '" + session.clientId + "' is missing");
     }
     return Records.readWill(new ByteReader(stored));
   }

@@ -7,7 +7,7 @@ import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,7 +129,7 @@ class CommandCodecTest {
         byte[] part = Arrays.copyOf(bytes.array(), length);
         assertThatThrownBy(() -> CommandCodec.read(new ByteReader(part)))
             .as("%s, %d bytes", command, length)
-            .isInstanceOf(StoreFailure.class);
+            .isInstanceOf(StoreException.class);
       }
     }
     assertThatThrownBy(() -> CommandCodec.read(new ByteReader(new byte[] {99})))
@@ -150,7 +150,7 @@ class CommandCodecTest {
     var bytes = new ByteWriter(64);
     CommandCodec.write(bytes, command);
     assertThatThrownBy(() -> CommandCodec.read(new ByteReader(bytes.copy())))
-        .isInstanceOf(StoreFailure.class)
+        .isInstanceOf(StoreException.class)
         .hasMessageContaining(why);
   }
 

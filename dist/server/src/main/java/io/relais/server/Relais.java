@@ -5,9 +5,9 @@ import io.relais.api.Certificate;
 import io.relais.broker.Broker;
 import io.relais.broker.access.AuthenticationSource;
 import io.relais.broker.access.Policy;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog;
-import io.relais.cluster.membership.NodeRemoved;
+import io.relais.cluster.membership.NodeRemovedException;
 import io.relais.formats.tls.ServerDefaults;
 import io.relais.node.AdminListener;
 import io.relais.node.Node;
@@ -87,12 +87,12 @@ public final class Relais implements AutoCloseable {
   /// Whether the process must stop without [#close], because the log of the cluster failed. In a
   /// process that continues, it would destroy its record of votes.
   public static boolean isUrgent(Throwable failure) {
-    return failure instanceof LogFailure;
+    return failure instanceof LogException;
   }
 
   /// Whether the node must stop only because an operator has removed it from its cluster.
   public static boolean isRemoval(Throwable failure) {
-    return failure instanceof NodeRemoved;
+    return failure instanceof NodeRemovedException;
   }
 
   /// Starts a node and opens its listeners.

@@ -7,7 +7,7 @@ import io.relais.protocol.MalformedPacket;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.HeapTables;
 import io.relais.storage.table.Tables;
-import io.relais.storage.tools.InvalidItem;
+import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoreCheck;
 import io.relais.storage.tools.StoreReader;
 import io.relais.storage.tools.StoreWriter;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("modules")
 class RestartTest {
   @Test
-  void a_restarted_state_is_the_same_on_the_heap() throws MalformedPacket, InvalidItem {
+  void a_restarted_state_is_the_same_on_the_heap() throws MalformedPacket, InvalidItemException {
     for (int seed = 0; seed < 150; seed++) {
       var tables = new HeapTables();
       compare(seed, 60, () -> tables, false);
@@ -39,7 +39,7 @@ class RestartTest {
 
   @Test
   void a_restarted_state_is_the_same_on_disk(@TempDir Path folder)
-      throws MalformedPacket, InvalidItem {
+      throws MalformedPacket, InvalidItemException {
     for (int seed = 1_000; seed < 1_010; seed++) {
       Path own = folder.resolve("s" + seed);
       compare(seed, 60, () -> RocksTables.open(own, 1 << 20), true);
@@ -47,7 +47,7 @@ class RestartTest {
   }
 
   private static void compare(int seed, int batches, Supplier<Tables> tables, boolean closes)
-      throws MalformedPacket, InvalidItem {
+      throws MalformedPacket, InvalidItemException {
     var random = new Random(seed);
     var steadyEffects = new RecordedEffects();
     var restartedEffects = new RecordedEffects();
@@ -84,7 +84,8 @@ class RestartTest {
   }
 
   private static void soundAndTheSameWhenWrittenAnew(
-      int seed, State restarted, Supplier<Tables> open, boolean closes) throws InvalidItem {
+      int seed, State restarted, Supplier<Tables> open, boolean closes)
+      throws InvalidItemException {
     if (closes) {
       restarted.close();
     }

@@ -17,7 +17,7 @@ import io.relais.cluster.state.NodeState;
 import io.relais.runtime.Clock;
 import io.relais.storage.table.Cursor;
 import io.relais.storage.table.HeapTables;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.io.IOException;
@@ -201,7 +201,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     }
     if (source.disk.isDamaged) {
       source.health.onDamage(damage());
-      throw new DamagedCopy(from, damage());
+      throw new DamagedCopyException(from, damage());
     }
     downloaded = source.disk.checkpoint;
     return source.newest().toString();
@@ -214,8 +214,8 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     disk.logStart = disk.logEnd + 1;
   }
 
-  private static StoreFailure damage() {
-    return StoreFailure.damage("A block has a wrong checksum", null);
+  private static StoreException damage() {
+    return StoreException.damage("A block has a wrong checksum", null);
   }
 
   /// The tables of the disk, with its faults.

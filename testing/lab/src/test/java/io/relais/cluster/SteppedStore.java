@@ -128,7 +128,7 @@ public final class SteppedStore {
   /// Takes one step of the start, or applies at most one entry.
   ///
   /// @return the milliseconds until the next step, unless an entry or a request arrives
-  /// @throws IOException or [StoreFailure] if the process exits
+  /// @throws IOException or [StoreException] if the process exits
   public long step() throws IOException {
     try {
       if (store == null) {

@@ -27,7 +27,7 @@ final class Build {
 
   /// @return the class path of the tests
   static List<Path> testsOf(Path root, Path module)
-      throws IOException, InterruptedException, BuildFailure {
+      throws IOException, InterruptedException, BuildException {
     Path file = Files.createDirectories(root.resolve(Maven.OUTPUT)).resolve("lock");
     try (var lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (lock.tryLock() == null) {
@@ -38,7 +38,7 @@ final class Build {
     }
   }
 
-  private List<Path> run(Path module) throws IOException, InterruptedException, BuildFailure {
+  private List<Path> run(Path module) throws IOException, InterruptedException, BuildException {
     maven.resolve(module);
     List<Path> classPath = new ArrayList<>(List.of(output(module, true)));
     classPath.addAll(dependencies(module, true));
@@ -49,7 +49,7 @@ final class Build {
     return withoutPoms(classPath);
   }
 
-  private SourceSet update(Path module, boolean isTest) throws IOException, BuildFailure {
+  private SourceSet update(Path module, boolean isTest) throws IOException, BuildException {
     Path folder = module.resolve(isTest ? "src/test/java" : "src/main/java");
     SourceSet done = updated.get(folder);
     if (done != null) {

@@ -27,7 +27,7 @@ final class Javac {
   /// @return for each source that declares classes, their binary names
   static Map<Path, List<String>> compile(
       Collection<Path> sources, List<Path> classPath, Path output)
-      throws IOException, BuildFailure {
+      throws IOException, BuildException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     Map<Path, List<String>> classes = new HashMap<>();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
@@ -47,7 +47,7 @@ final class Javac {
       var errors = new StringWriter();
       var units = files.getJavaFileObjectsFromPaths(sources);
       if (!compiler.getTask(errors, recording, null, OPTIONS, null, units).call()) {
-        throw new BuildFailure(errors.toString().strip());
+        throw new BuildException(errors.toString().strip());
       }
     }
     return classes;

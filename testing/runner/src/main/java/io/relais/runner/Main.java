@@ -17,7 +17,7 @@ public final class Main {
           Build.testsOf(root, root.resolve(arguments[0])).stream()
               .map(Path::toString)
               .collect(Collectors.joining(File.pathSeparator)));
-    } catch (BuildFailure e) {
+    } catch (BuildException e) {
       System.err.println(e.getMessage());
       System.exit(1);
     }

@@ -29,7 +29,7 @@ final class Maven {
   }
 
   /// Makes [#classPath] right for a module and for those that it needs.
-  void resolve(Path module) throws IOException, InterruptedException, BuildFailure {
+  void resolve(Path module) throws IOException, InterruptedException, BuildException {
     Path stamp = module.resolve(OUTPUT).resolve("poms.stamp");
     if (!has(stamp, poms) || !classPath(module, "test").stream().allMatch(this::isResolved)) {
       run("class paths", List.of(module), "-am", "test-compile");
@@ -63,7 +63,7 @@ final class Maven {
   }
 
   void copyResources(Collection<Path> modules)
-      throws IOException, InterruptedException, BuildFailure {
+      throws IOException, InterruptedException, BuildException {
     Map<Path, String> changed = new TreeMap<>();
     for (Path module : modules) {
       String now =
@@ -138,7 +138,7 @@ final class Maven {
   }
 
   private void run(String what, Collection<Path> modules, String... arguments)
-      throws IOException, InterruptedException, BuildFailure {
+      throws IOException, InterruptedException, BuildException {
     System.err.println("relais: asking Maven for " + what);
     List<String> command =
         new ArrayList<>(
@@ -152,7 +152,7 @@ final class Maven {
         new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true).start();
     String output = maven.inputReader().readAllAsString();
     if (maven.waitFor() != 0) {
-      throw new BuildFailure(output.strip());
+      throw new BuildException(output.strip());
     }
   }
 }

@@ -72,14 +72,14 @@ final class SourceSet {
   }
 
   /// @return the sources that had to be compiled
-  Set<Path> update() throws IOException, BuildFailure {
+  Set<Path> update() throws IOException, BuildException {
     Set<Path> batch = new TreeSet<>();
     deleteClassesWithoutSource();
     // The batch only grows, so this ends even if constants depend on each other.
     while (batch.addAll(outdated())) {
       try {
         compile(batch);
-      } catch (BuildFailure failure) {
+      } catch (BuildException failure) {
         // The cause can be an old class file, which refers to a type that has moved.
         if (!batch.addAll(usersOf(batch))) {
           throw failure;
@@ -120,7 +120,7 @@ final class SourceSet {
     return outdated;
   }
 
-  private void compile(Set<Path> batch) throws IOException, BuildFailure {
+  private void compile(Set<Path> batch) throws IOException, BuildException {
     // If the compiler fails or is killed, it leaves some new classes. They must not pass for old.
     batch.forEach(source -> compiled.computeIfPresent(source, (_, file) -> file.invalidated()));
     writeIndex();

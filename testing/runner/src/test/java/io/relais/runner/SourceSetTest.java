@@ -138,7 +138,7 @@ class SourceSetTest {
     build();
     write("lib/A", "class A { int n = 2; }");
     write("lib/B", "class B { int n = missing; }");
-    assertThatThrownBy(this::build).isInstanceOf(BuildFailure.class);
+    assertThatThrownBy(this::build).isInstanceOf(BuildException.class);
 
     write("lib/A", "class A { int n = 1; }");
     write("lib/B", "class B {}");
@@ -176,7 +176,7 @@ class SourceSetTest {
   }
 
   /// @return the names of what was compiled
-  private List<String> build() throws IOException, BuildFailure {
+  private List<String> build() throws IOException, BuildException {
     List<Path> compiled = buildInto(root.resolve("out"));
     Path clean = Files.createTempDirectory(root, "clean");
     buildInto(clean);
@@ -186,7 +186,7 @@ class SourceSetTest {
         .toList();
   }
 
-  private List<Path> buildInto(Path output) throws IOException, BuildFailure {
+  private List<Path> buildInto(Path output) throws IOException, BuildException {
     var lib =
         new SourceSet(List.of(root.resolve("lib")), output.resolve("lib"), List.of(), List.of());
     List<Path> compiled = new ArrayList<>(lib.update());

@@ -113,7 +113,7 @@ final class CertsCommand implements Runnable {
       List<String> existing =
           files.keySet().stream().filter(name -> Files.exists(dir.resolve(name))).toList();
       if (!existing.isEmpty() && !force) {
-        throw new CommandFailure(
+        throw new CommandFailedException(
             "%s already contains %s; use --force to overwrite"
                 .formatted(dir, String.join(", ", existing)));
       }

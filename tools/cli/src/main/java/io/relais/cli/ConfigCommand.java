@@ -127,12 +127,12 @@ final class ConfigCommand implements Runnable {
           @Nullable Path output)
       throws IOException {
     if (Files.isDirectory(file)) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           file + " is a directory; name the file in it, like " + file.resolve("mosquitto.conf"));
     }
     Path target = output == null || FileArguments.isStream(output) ? null : output;
     if (target != null && Files.exists(target)) {
-      throw new CommandFailure(output + " already exists; remove it, or name another file");
+      throw new CommandFailedException(output + " already exists; remove it, or name another file");
     }
     Imported imported = MosquittoImport.of(file, target);
     PrintWriter out = spec.commandLine().getOut();

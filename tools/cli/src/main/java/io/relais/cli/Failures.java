@@ -2,7 +2,7 @@ package io.relais.cli;
 
 import io.relais.api.ApiFailure;
 import io.relais.cli.text.Printable;
-import io.relais.manager.group.GroupBusy;
+import io.relais.manager.group.GroupBusyException;
 import io.relais.manager.group.InvalidInputException;
 import io.relais.server.config.InvalidConfiguration;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class Failures implements IExecutionExceptionHandler {
             err.println("relais: " + wrong.getMessage());
             yield WrongUsage.CODE;
           }
-          case GroupBusy busy -> {
+          case GroupBusyException busy -> {
             err.println("relais: " + busy.getMessage());
             yield BUSY;
           }
@@ -47,7 +47,7 @@ final class Failures implements IExecutionExceptionHandler {
             err.println(Printable.escaped("relais: " + failure.getMessage()));
             yield FAILED;
           }
-          case CommandFailure failure -> {
+          case CommandFailedException failure -> {
             err.println("relais: " + failure.getMessage());
             yield FAILED;
           }

@@ -42,7 +42,7 @@ final class NodeCertificates {
       for (String node : nodes) {
         if (Files.exists(dir.resolve(file(node, ".crt")))
             || Files.exists(dir.resolve(file(node, ".key")))) {
-          throw new CommandFailure(
+          throw new CommandFailedException(
               "%s already contains the certificate of %s. Use --renew to replace it, or --force to start over with a new CA"
                   .formatted(dir, node));
         }
@@ -76,7 +76,7 @@ final class NodeCertificates {
   void dropOldAuthority() throws IOException {
     String trusted = read(TRUSTED);
     if (trusted.indexOf(END) == trusted.lastIndexOf(END)) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           "%s contains only one CA, so nothing was dropped. To replace the CA, begin with --new-authority"
               .formatted(dir.resolve(TRUSTED)));
     }
@@ -99,7 +99,7 @@ final class NodeCertificates {
   private CertificateAuthority kept() throws IOException {
     String trusted = read(TRUSTED);
     if (!Files.exists(dir.resolve(KEY))) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           "%s contains %s, but not its private key %s. Put the key back, or use --new-authority with the names of all nodes"
               .formatted(dir, TRUSTED, KEY));
     }
@@ -136,7 +136,7 @@ final class NodeCertificates {
 
   private String read(String name) throws IOException {
     if (!Files.exists(dir.resolve(name))) {
-      throw new CommandFailure(
+      throw new CommandFailedException(
           "%s has no %s. Name the folder of the cluster's certificates with --dir"
               .formatted(dir, name));
     }

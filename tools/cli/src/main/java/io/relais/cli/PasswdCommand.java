@@ -124,7 +124,7 @@ final class PasswdCommand implements Runnable {
 
   private void change(Path file) throws IOException {
     if (!create && !Files.exists(file)) {
-      throw new CommandFailure(file + " does not exist; use -c to create it");
+      throw new CommandFailedException(file + " does not exist; use -c to create it");
     }
     List<String> lines = new ArrayList<>(create ? List.of() : lines(file));
     int at = -1;
@@ -135,7 +135,7 @@ final class PasswdCommand implements Runnable {
     }
     if (delete) {
       if (at < 0) {
-        throw new CommandFailure("no user '%s' in %s".formatted(user, file));
+        throw new CommandFailedException("no user '%s' in %s".formatted(user, file));
       }
       lines.remove(at);
     } else {
@@ -169,14 +169,14 @@ final class PasswdCommand implements Runnable {
     char[] first = console.readPassword("Password for %s: ", user);
     char[] second = console.readPassword("Again: ");
     if (first == null || !Arrays.equals(first, second)) {
-      throw new CommandFailure("the passwords do not match; nothing was changed");
+      throw new CommandFailedException("the passwords do not match; nothing was changed");
     }
     return usable(new String(first));
   }
 
   private static String usable(String password) {
     if (password.isEmpty()) {
-      throw new CommandFailure("the password must not be empty; nothing was changed");
+      throw new CommandFailedException("the password must not be empty; nothing was changed");
     }
     return password;
   }
@@ -188,7 +188,7 @@ final class PasswdCommand implements Runnable {
   private static List<String> lines(Path file) throws IOException {
     try {
       return SavedText.withComments(Files.readAllBytes(file)).lines().toList();
-    } catch (SavedText.Undecodable e) {
+    } catch (SavedText.UndecodableTextException e) {
       throw new IOException(file + " " + e.getMessage(), e);
     }
   }

@@ -27,7 +27,8 @@ final class PathArguments implements IExecutionStrategy {
               default -> null;
             };
         if (problem != null) {
-          throw new ExecutionException(command, problem, new CommandFailure(path + ": " + problem));
+          throw new ExecutionException(
+              command, problem, new CommandFailedException(path + ": " + problem));
         }
       }
     }

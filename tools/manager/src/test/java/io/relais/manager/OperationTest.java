@@ -3,7 +3,7 @@ package io.relais.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.manager.group.GroupBusy;
+import io.relais.manager.group.GroupBusyException;
 import io.relais.manager.group.GroupFiles;
 import io.relais.manager.group.Home;
 import java.io.IOException;
@@ -140,7 +140,7 @@ class OperationTest {
       assertThat(first.inputReader().readLine()).isEqualTo("locked");
 
       assertThatThrownBy(() -> user.runs(group -> group.stop(List.of())))
-          .isInstanceOf(GroupBusy.class)
+          .isInstanceOf(GroupBusyException.class)
           .hasMessageContaining("process " + first.pid());
       assertThat(user.states()).containsExactly("running");
     } finally {

@@ -3,7 +3,7 @@ package io.relais.admin.declared;
 import io.relais.admin.account.Tokens;
 import io.relais.api.ApiClient;
 import io.relais.broker.control.DocumentStore;
-import io.relais.node.configuration.ConfigurationCalls;
+import io.relais.node.configuration.ConfigurationEndpoints;
 import io.relais.node.declared.Declarations;
 import io.relais.rest.Call;
 import io.relais.rest.Operation;
@@ -26,13 +26,16 @@ public final class DeclaredChangeHeader {
   private static final int HEADER_CHARS_MAX = 1_000;
 
   private final DocumentStore store;
-  private final ConfigurationCalls configuration;
+  private final ConfigurationEndpoints configuration;
   private final Tokens tokens;
   private final Operations operations;
 
   /// @param operations must already contain the endpoints of all features
   public DeclaredChangeHeader(
-      DocumentStore store, ConfigurationCalls configuration, Tokens tokens, Operations operations) {
+      DocumentStore store,
+      ConfigurationEndpoints configuration,
+      Tokens tokens,
+      Operations operations) {
     this.store = store;
     this.configuration = configuration;
     this.tokens = tokens;

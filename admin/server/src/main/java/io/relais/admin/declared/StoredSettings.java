@@ -2,7 +2,7 @@ package io.relais.admin.declared;
 
 import static io.relais.node.declared.WebhookEntries.WEBHOOKS;
 
-import io.relais.node.configuration.ConfigurationCalls;
+import io.relais.node.configuration.ConfigurationEndpoints;
 import io.relais.node.declared.Declarable;
 import io.relais.node.declared.WebhookEntries;
 import java.util.ArrayList;
@@ -14,10 +14,10 @@ import tools.jackson.databind.JsonNode;
 /// A snapshot of the settings that the API has set, split into the entries that a declaration
 /// tracks: `limits.queue-messages`, `tenants.acme` or `webhooks[office]`.
 final class StoredSettings {
-  private final ConfigurationCalls configuration;
+  private final ConfigurationEndpoints configuration;
   private final Map<String, JsonNode> maskedValues;
 
-  StoredSettings(ConfigurationCalls configuration) {
+  StoredSettings(ConfigurationEndpoints configuration) {
     this.configuration = configuration;
     maskedValues = configuration.maskedValues();
   }

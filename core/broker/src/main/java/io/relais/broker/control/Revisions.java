@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 /// The changes of the configuration through the API. Each revision contains all values that the API
 /// has set so far. So only the newest one matters, and a change writes only one document.
 ///
-/// Owner: the lock of [ConfigurationCalls]. Limits: the newest [#KEPT_MAX], each with up to
+/// Owner: the lock of [ConfigurationEndpoints]. Limits: the newest [#KEPT_MAX], each with up to
 /// [#VALUES_BYTES_MAX] of values.
 public final class Revisions {
   /// The collection of the documents.

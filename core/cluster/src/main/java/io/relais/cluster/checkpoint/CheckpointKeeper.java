@@ -3,7 +3,7 @@ package io.relais.cluster.checkpoint;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.Clock;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.util.Map;
@@ -130,7 +130,7 @@ public final class CheckpointKeeper implements AutoCloseable {
 
   /// Called between two entries.
   ///
-  /// @throws StoreFailure if a checkpoint cannot be made
+  /// @throws StoreException if a checkpoint cannot be made
   public void poll(Position last) {
     if (isPrepared) {
       isPrepared = false;
@@ -138,7 +138,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     }
     Exception failed = failure;
     if (failed != null) {
-      throw new StoreFailure("A checkpoint cannot be created: " + failed.getMessage(), failed);
+      throw new StoreException("A checkpoint cannot be created: " + failed.getMessage(), failed);
     }
   }
 
@@ -187,7 +187,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         sources.onUnusable(from);
       }
       return name;
-    } catch (CheckpointStorage.DamagedCopy e) {
+    } catch (CheckpointStorage.DamagedCopyException e) {
       sources.onUnusable(from);
       LOG.warn("{}. Trying another source", e.getMessage());
       return "";

@@ -1,7 +1,7 @@
 package io.relais.cluster.checkpoint;
 
 import io.relais.cluster.log.ReplicatedLog.Position;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 
@@ -10,10 +10,10 @@ import java.io.IOException;
 /// Owner: any thread.
 public interface CheckpointStorage {
   /// A downloaded checkpoint has failed its verification. Its source has been told.
-  final class DamagedCopy extends IOException {
+  final class DamagedCopyException extends IOException {
     private static final long serialVersionUID = 1;
 
-    public DamagedCopy(String source, StoreFailure cause) {
+    public DamagedCopyException(String source, StoreException cause) {
       super("The copy from %s is damaged: %s".formatted(source, cause.getMessage()), cause);
     }
   }
@@ -38,7 +38,7 @@ public interface CheckpointStorage {
   /// Downloads and verifies the newest checkpoint of another node.
   ///
   /// @return its name, or an empty string if that node has none after this position
-  /// @throws DamagedCopy if the verification fails
+  /// @throws DamagedCopyException if the verification fails
   String download(String from, Position after) throws IOException;
 
   /// Makes the download the checkpoint that the next opening of the state uses.

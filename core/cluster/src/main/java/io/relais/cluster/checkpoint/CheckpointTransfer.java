@@ -6,7 +6,7 @@ import io.relais.cluster.peer.Transfers;
 import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -159,7 +159,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
     try {
       checkpoints.verify(offer.folder);
       LOG.warn("{} has received a damaged copy of intact data. Check its disk and memory", by);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       if (!e.isDamage()) {
         throw new IOException("The rejected checkpoint cannot be verified", e);
       }
@@ -203,10 +203,10 @@ public final class CheckpointTransfer implements CheckpointStorage {
         checkpoints.verify(into);
       }
       return name;
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       DataDirectory.delete(into);
       reject(from);
-      throw new DamagedCopy(from, e);
+      throw new DamagedCopyException(from, e);
     }
   }
 

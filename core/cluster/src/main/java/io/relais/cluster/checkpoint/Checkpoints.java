@@ -103,7 +103,7 @@ public final class Checkpoints {
     return download;
   }
 
-  /// @throws StoreFailure if the files in this folder are damaged
+  /// @throws StoreException if the files in this folder are damaged
   void verify(Path checkpoint) throws IOException {
     engine.verify(checkpoint);
   }
@@ -163,7 +163,7 @@ public final class Checkpoints {
 
   /// Copies the newest checkpoint into an empty folder, if there is one.
   ///
-  /// @throws StoreFailure if a part of the checkpoint is missing
+  /// @throws StoreException if a part of the checkpoint is missing
   public synchronized void copyNewest(Path into) throws IOException {
     Path checkpoint = newestFolder();
     if (checkpoint != null) {

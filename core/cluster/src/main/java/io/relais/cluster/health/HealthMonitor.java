@@ -3,10 +3,10 @@ package io.relais.cluster.health;
 import io.relais.cluster.membership.KnownMembers;
 import io.relais.cluster.membership.Majority;
 import io.relais.cluster.membership.Membership;
-import io.relais.cluster.membership.NodeRemoved;
+import io.relais.cluster.membership.NodeRemovedException;
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.Clock;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class HealthMonitor {
       Majority cluster,
       Set<String> voters,
       @Nullable String original,
-      @Nullable StoreFailure damage)
+      @Nullable StoreException damage)
       throws IOException {
     IOException found = reason;
     if (found == null) {
@@ -80,10 +80,10 @@ public final class HealthMonitor {
       Majority cluster,
       Set<String> voters,
       @Nullable String original,
-      @Nullable StoreFailure damage)
+      @Nullable StoreException damage)
       throws IOException {
     if (members.isRemoved()) {
-      return new NodeRemoved(data);
+      return new NodeRemovedException(data);
     }
     if (original != null) {
       // Stored, because a supervisor would start the clone again until the real node is down.

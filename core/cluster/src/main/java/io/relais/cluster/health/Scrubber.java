@@ -1,7 +1,7 @@
 package io.relais.cluster.health;
 
 import io.relais.runtime.Clock;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -66,7 +66,7 @@ public final class Scrubber implements AutoCloseable {
       if (closed.getCount() > 0) {
         health.onCleanScrub(clock.millis());
       }
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       if (e.isDamage()) {
         health.onDamage(e);
       } else {

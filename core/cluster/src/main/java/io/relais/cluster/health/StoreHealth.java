@@ -1,6 +1,6 @@
 package io.relais.cluster.health;
 
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,24 +12,24 @@ import org.slf4j.LoggerFactory;
 public final class StoreHealth {
   private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
 
-  private volatile @Nullable StoreFailure damage;
+  private volatile @Nullable StoreException damage;
   private volatile long cleanScrubMillis;
 
   public StoreHealth() {}
 
   /// The error that names the damaged file. Null if no damage is known.
   public @Nullable String damage() {
-    StoreFailure known = damage;
+    StoreException known = damage;
     return known == null ? null : String.valueOf(known.getMessage());
   }
 
-  public @Nullable StoreFailure failure() {
+  public @Nullable StoreException failure() {
     return damage;
   }
 
   /// Whether data is known to be corrupt. A read error may be temporary.
   boolean isCorrupt() {
-    StoreFailure known = damage;
+    StoreException known = damage;
     return known != null && !known.isReadError();
   }
 
@@ -39,7 +39,7 @@ public final class StoreHealth {
     return cleanScrubMillis;
   }
 
-  public synchronized void onDamage(StoreFailure failure) {
+  public synchronized void onDamage(StoreException failure) {
     if (damage == null) {
       LOG.error("The store is damaged. {}", failure.getMessage());
     }

@@ -82,7 +82,7 @@ public interface Consensus {
     /// @param expected null: the entries are obsolete, because a downloaded checkpoint replaces
     ///   them
     /// @param hasJoined whether the node has finished a start with this log
-    /// @throws LogFailure if the log is damaged
+    /// @throws LogException if the log is damaged
     /// @throws IOException if a file cannot be read
     void check(@Nullable Expected expected, boolean hasJoined) throws IOException;
 
@@ -97,7 +97,7 @@ public interface Consensus {
   /// Opens the log, and starts to pass its entries to the replica.
   ///
   /// @param failed called if the log cannot continue. The process must then end at once
-  /// @throws LogFailure if the log cannot be opened
+  /// @throws LogException if the log cannot be opened
   Log open(Settings settings, ReplicatedLog.Replica replica, Consumer<Throwable> failed);
 
   /// @param folder as in [Settings]

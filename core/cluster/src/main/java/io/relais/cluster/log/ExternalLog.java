@@ -102,7 +102,7 @@ public final class ExternalLog implements ReplicatedLog {
     } catch (InterruptedException | RuntimeException | Error e) {
       if (!closed) {
         failed.accept(
-            e instanceof LogFailure ? e : new LogFailure("The log cannot be read: " + e, e));
+            e instanceof LogException ? e : new LogException("The log cannot be read: " + e, e));
       }
     }
   }
@@ -155,12 +155,12 @@ public final class ExternalLog implements ReplicatedLog {
     switch (finding) {
       case PRESENT -> {}
       case DELETED ->
-          throw new LogFailure(
+          throw new LogException(
               "This node fell so far behind that %s no longer has record %d. Start the node again: it copies the data from another node"
                   .formatted(server, given.index()),
               null);
       case LOST ->
-          throw new LogFailure(
+          throw new LogException(
               "This node has applied record %d, but %s has lost it. Acknowledged messages may be lost. Start the node again: it continues with what the log has"
                   .formatted(given.index(), server),
               null);
@@ -273,17 +273,18 @@ public final class ExternalLog implements ReplicatedLog {
   public void transferLeadership(String to) {
     LogWriter own = writer;
     if (own == null || leader() == null) {
-      throw new LogFailure("This node cannot reach " + server, null);
+      throw new LogException("This node cannot reach " + server, null);
     }
     leadership.handTo(to);
     own.beat();
     try {
       if (!leadership.awaitLeading(to, clock)) {
-        throw new LogFailure("The node '" + to + "' has not confirmed that it is the leader", null);
+        throw new LogException(
+            "The node '" + to + "' has not confirmed that it is the leader", null);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LogFailure("The transfer was interrupted", e);
+      throw new LogException("The transfer was interrupted", e);
     }
   }
 

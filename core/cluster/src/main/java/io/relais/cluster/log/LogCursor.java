@@ -46,7 +46,7 @@ public final class LogCursor implements AutoCloseable {
   /// Creates the log of a new cluster, and writes its first record.
   ///
   /// @return the position of that record
-  /// @throws LogFailure if somebody else uses the log
+  /// @throws LogException if somebody else uses the log
   public static Position begin(LogServer server, UUID cluster, Clock clock)
       throws IOException, InterruptedException {
     server.create();
@@ -60,7 +60,7 @@ public final class LogCursor implements AutoCloseable {
         }
         LogRecord record = LogRecord.decode(stored);
         if (record == null || record.kind() != LogRecord.Kind.PROBE) {
-          throw new LogFailure(
+          throw new LogException(
               "A new cluster needs an empty log, but %s has records from %s. Choose another name in cluster.log. If nobody needs those records, you can also delete that log"
                   .formatted(server, record == null ? "another program" : "another cluster"),
               null);

@@ -62,7 +62,7 @@ record LogRecord(
   }
 
   /// @return null if another program has written it
-  /// @throws LogFailure if it is damaged, or has a format that this build cannot read
+  /// @throws LogException if it is damaged, or has a format that this build cannot read
   static @Nullable LogRecord decode(LogServer.Stored stored) {
     ByteBuffer from = ByteBuffer.wrap(stored.bytes());
     if (from.remaining() <= Integer.BYTES || from.getInt() != MAGIC) {
@@ -82,7 +82,7 @@ record LogRecord(
           new Claim(from.getLong(), text(from)),
           Arrays.copyOfRange(from.array(), from.position(), from.limit()));
     } catch (RuntimeException e) {
-      throw new LogFailure(
+      throw new LogException(
           "Record %d of the cluster's log is damaged, or comes from a later version of Relais"
               .formatted(stored.index()),
           e);

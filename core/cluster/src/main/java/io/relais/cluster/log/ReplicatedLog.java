@@ -138,12 +138,12 @@ public interface ReplicatedLog extends AutoCloseable {
   /// Changes the members of the cluster. Only the leader can do this. It returns when a new member
   /// has copied the log. From then on that member votes, if the roster says so.
   ///
-  /// @throws LogFailure if this node is not the leader, or a majority does not answer
+  /// @throws LogException if this node is not the leader, or a majority does not answer
   void setMembers(List<String> members);
 
   /// Makes another voter the leader, for example before this node stops.
   ///
-  /// @throws LogFailure if this did not work, or the other voter has not confirmed it
+  /// @throws LogException if this did not work, or the other voter has not confirmed it
   void transferLeadership(String to);
 
   @Override

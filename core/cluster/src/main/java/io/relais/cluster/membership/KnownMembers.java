@@ -1,11 +1,11 @@
 package io.relais.cluster.membership;
 
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.membership.Membership.Phase;
 import io.relais.cluster.peer.Roster;
 import io.relais.storage.Command;
 import io.relais.storage.Documents;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -99,7 +99,7 @@ public final class KnownMembers {
   /// temporary, and may affect all nodes, so it does not mark the data as damaged.
   ///
   /// @return why the node exits
-  public String onDamage(StoreFailure damage) {
+  public String onDamage(StoreException damage) {
     if (!damage.isReadError()) {
       markAsDiffering();
       return "The store is damaged. %s. Check the disk. At its next start, this node copies the data from the other nodes"
@@ -137,7 +137,7 @@ public final class KnownMembers {
     try {
       set(next);
     } catch (IOException e) {
-      failed.accept(new LogFailure("The members of the cluster cannot be stored: " + e, e));
+      failed.accept(new LogException("The members of the cluster cannot be stored: " + e, e));
       return;
     }
     if (roster.format() == own.roster().format()) {

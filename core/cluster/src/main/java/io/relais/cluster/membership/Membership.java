@@ -116,7 +116,7 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
     }
     Roster.Seat seat = roster.seats().get(node);
     if (seat == null || phase == Phase.REMOVED) {
-      throw new NodeRemoved(data);
+      throw new NodeRemovedException(data);
     }
     if (phase == Phase.CLONE) {
       throw new IOException(cloneAdvice(data));

@@ -37,7 +37,7 @@ import io.relais.storage.Outcome;
 import io.relais.storage.State;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -385,11 +385,11 @@ public final class ReplicatedOrder implements Order {
   public boolean step(boolean isClosing) {
     try {
       return applyAndSend(isClosing);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       if (!e.isDamage() || members == null || members.roster().names().size() == 1) {
         throw e;
       }
-      throw new StoreFailure(members.onDamage(e), e);
+      throw new StoreException(members.onDamage(e), e);
     }
   }
 
@@ -451,7 +451,7 @@ public final class ReplicatedOrder implements Order {
     reportLeader();
     cancelEntryToFormerLeader();
     if (hasFetched()) {
-      throw new StoreFailure(
+      throw new StoreException(
           "This node fell so far behind the others that it must restart from their state");
     }
     keepCheckpoints();
@@ -737,7 +737,7 @@ public final class ReplicatedOrder implements Order {
     if (members != null) {
       members.markAsDiffering();
     }
-    throw new StoreFailure(
+    throw new StoreException(
         "After entry %d of the log, the data of this node differs from the data of %s. Check this node's disk and memory. At its next start, it copies their data"
             .formatted(entry.report().index(), String.join(" and ", majority)));
   }

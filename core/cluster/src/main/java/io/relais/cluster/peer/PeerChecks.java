@@ -205,7 +205,8 @@ public final class PeerChecks {
     } catch (IOException e) {
       LOG.trace("{} is not responding: {}", other, e.toString());
       incompatible.compute(
-          other, (unused, unused2) -> e instanceof IncompatibleNode ? e.getMessage() : null);
+          other,
+          (unused, unused2) -> e instanceof IncompatibleNodeException ? e.getMessage() : null);
       onSilent(other, e instanceof SocketException || e instanceof EOFException);
       return Optional.empty();
     }

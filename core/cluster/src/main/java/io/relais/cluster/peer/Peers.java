@@ -4,7 +4,7 @@ import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
 import io.relais.runtime.Threads;
 import io.relais.storage.ClusterFormats;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -84,7 +84,7 @@ public final class Peers implements PeerView, AutoCloseable {
     /// Another node sends an entry for the log, because it thinks that this node is the leader.
     ///
     /// @return whether the log has taken it
-    /// @throws StoreFailure if it cannot be read
+    /// @throws StoreException if it cannot be read
     boolean onEntry(byte[] entry);
 
     /// @return why the change is refused, or an empty string if it is done
@@ -409,9 +409,10 @@ public final class Peers implements PeerView, AutoCloseable {
     try (link.socket) {
       link.socket.setSoTimeout(CHECK_MILLIS);
       link.out.flush();
-      IncompatibleNode.check(Roster.written(address), ClusterFormats.read(link.in), formats());
+      IncompatibleNodeException.check(
+          Roster.written(address), ClusterFormats.read(link.in), formats());
       return Presence.read(link.in);
-    } catch (IncompatibleNode e) {
+    } catch (IncompatibleNodeException e) {
       warn("{}", e.getMessage());
       throw e;
     }
@@ -559,13 +560,13 @@ public final class Peers implements PeerView, AutoCloseable {
         formats().write(link.out);
         duties.presence().write(link.out);
         link.out.flush();
-        IncompatibleNode.check(other, formats, formats());
+        IncompatibleNodeException.check(other, formats, formats());
         if (checks.present(other) == null) {
           checkSoon(other); // it has just started
         }
         return;
       }
-      IncompatibleNode.check(other, formats, formats());
+      IncompatibleNodeException.check(other, formats, formats());
       if (kind >= Request.values().length) {
         LOG.debug("The node '{}' sent a request from a later version: {}", other, kind);
       } else if (!link.readName().equals(node)) {
@@ -583,7 +584,7 @@ public final class Peers implements PeerView, AutoCloseable {
         guests.enter(socket, kind(other, request), request.connectionsMax);
         answer(other, request, link);
       }
-    } catch (IncompatibleNode e) {
+    } catch (IncompatibleNodeException e) {
       warn("{}", e.getMessage());
     } catch (SSLException e) {
       warn(
@@ -649,7 +650,7 @@ public final class Peers implements PeerView, AutoCloseable {
           Link.readPromptly(
               "relais-entries-" + other,
               () -> EntryLinks.receive(link, request == Request.ANSWERED_ENTRY, duties::onEntry));
-        } catch (StoreFailure e) {
+        } catch (StoreException e) {
           warn("An entry from node '{}' was refused: {}", other, e.getMessage());
         }
       }

@@ -3,7 +3,7 @@ package io.relais.cluster.peer;
 import io.relais.storage.StoreLimits;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -121,7 +121,7 @@ public record Presence(
           added(in::readUnsignedByte, 0),
           readLimits(in),
           added(() -> Health.read(in), Health.UNKNOWN));
-    } catch (IllegalArgumentException | StoreFailure e) {
+    } catch (IllegalArgumentException | StoreException e) {
       throw new IOException("The node runs another version of Relais", e);
     }
   }

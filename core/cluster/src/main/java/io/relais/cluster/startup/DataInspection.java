@@ -2,7 +2,7 @@ package io.relais.cluster.startup;
 
 import io.relais.cluster.checkpoint.Checkpoints;
 import io.relais.cluster.log.Consensus;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.membership.Membership;
 import io.relais.cluster.membership.Membership.Phase;
@@ -12,7 +12,7 @@ import io.relais.cluster.state.AppliedMark;
 import io.relais.cluster.state.LogEntry;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.State;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
@@ -99,9 +99,9 @@ public final class DataInspection {
     try {
       check.run();
       return true;
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       onFailure(otherwise, String.valueOf(e.getMessage()), e.isReadError() || !e.isDamage());
-    } catch (LogFailure e) {
+    } catch (LogException e) {
       onFailure(otherwise, String.valueOf(e.getMessage()), false);
     } catch (IOException | UncheckedIOException e) {
       onFailure(otherwise, "A file in %s cannot be read: %s".formatted(data, e), true);
@@ -149,7 +149,7 @@ public final class DataInspection {
       membership = former == null ? null : former.in(Phase.JOINING);
     }
     if (membership == null && AppliedMark.isIn(log)) {
-      throw StoreFailure.damage("The file " + log.resolve("cluster") + " is missing", null);
+      throw StoreException.damage("The file " + log.resolve("cluster") + " is missing", null);
     }
   }
 
@@ -158,7 +158,7 @@ public final class DataInspection {
   private void checkNoCheckpointOfMember() throws IOException {
     Path folder = data.resolve(NodeFiles.CHECKPOINTS);
     if (new Checkpoints(folder, engine).newest().index() > 0) {
-      throw StoreFailure.damage(
+      throw StoreException.damage(
           "This node has checkpoints of a cluster, but has lost its log. %s. To create a new cluster from this node's data instead, delete %s"
               .formatted(JOIN_AGAIN, folder),
           null);
@@ -178,7 +178,7 @@ public final class DataInspection {
   private void checkTableFiles() throws IOException {
     List<TableEngine.Damage> damages = engine.checkAndCutLog(tables());
     if (!damages.isEmpty()) {
-      throw StoreFailure.damage(damages.getFirst().toString(), null);
+      throw StoreException.damage(damages.getFirst().toString(), null);
     }
     engine.checkFiles(tables());
   }
@@ -234,7 +234,7 @@ public final class DataInspection {
     long index = files.checkpoints.newest().index();
     if (!files.checkpoints.isNewestDownloaded()
         && checkpointTimeMillis < newestTime(log, index - 1, index)) {
-      throw StoreFailure.damage(
+      throw StoreException.damage(
           "The checkpoint " + checkpoint + " has older data than its name says", null);
     }
   }
@@ -253,7 +253,7 @@ public final class DataInspection {
     long applied = hasJoined ? Math.max(lastEntry, 1) : lastEntry;
     log.check(new Consensus.Expected(checkpoint, resumesAfter, applied), hasJoined);
     if (tablesEnd == null && isOlderThanTables(log, checkpoint)) {
-      throw new LogFailure("The cluster log of this node is older than its tables", null, true);
+      throw new LogException("The cluster log of this node is older than its tables", null, true);
     }
   }
 

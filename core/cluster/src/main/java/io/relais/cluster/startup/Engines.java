@@ -12,7 +12,7 @@ import java.nio.file.Path;
 public record Engines(TableEngine tables, long cacheBytes, Consensus consensus) {
   /// First removes what a power cut has left at the end of the write-ahead log.
   ///
-  /// @throws StoreFailure if the tables are damaged
+  /// @throws StoreException if the tables are damaged
   Tables openTables(Path folder) throws IOException {
     TableEngine.requireNone(tables.checkAndCutLog(folder));
     return tables.open(folder, cacheBytes);

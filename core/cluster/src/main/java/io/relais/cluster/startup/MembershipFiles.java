@@ -8,7 +8,7 @@ import io.relais.cluster.membership.Membership.Phase;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,14 +40,14 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
   }
 
   /// @return null if neither file exists
-  /// @throws StoreFailure if no file is intact
+  /// @throws StoreException if no file is intact
   public @Nullable Membership read() throws IOException {
     Membership original = Membership.decode(text(original()));
     String signed = text(copy());
     String body = signed.substring(signed.indexOf('\n') + 1);
     Membership copy = signed.equals(withChecksum(body)) ? Membership.decode(body) : null;
     if (original == null && copy == null && exist()) {
-      throw StoreFailure.damage("The file " + original() + " is corrupt or missing", null);
+      throw StoreException.damage("The file " + original() + " is corrupt or missing", null);
     }
     if (original == null || copy == null) {
       return original == null ? copy : original;

@@ -15,7 +15,7 @@ import io.relais.storage.ClusterFormats;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.PrivateFiles;
 import io.relais.storage.State;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +93,7 @@ public final class Recovery {
     var recovery = new Recovery(data, own, skipped, engines, Clock.SYSTEM);
     try {
       return recovery.run(target == null ? new Target(own.node(), own.roster()) : target);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       throw new IOException(
           "The data of this node cannot be recovered: %s. Nothing was changed. Try another node, or restore a backup"
               .formatted(e.getMessage()),
@@ -190,7 +190,7 @@ public final class Recovery {
     if (opened == null) {
       try {
         opened = verified(old.openCheckpoint(tables));
-      } catch (StoreFailure e) {
+      } catch (StoreException e) {
         if (!hasTables || !e.isDamage() || e.isReadError()) {
           throw e;
         }
@@ -230,7 +230,7 @@ public final class Recovery {
     try {
       opened.tables().verify();
       return opened;
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       opened.tables().close();
       throw e;
     }
@@ -267,7 +267,7 @@ public final class Recovery {
         tables.verify();
       }
       return State.positionIn(tables);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       return 0;
     }
   }

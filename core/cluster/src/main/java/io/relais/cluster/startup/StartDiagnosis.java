@@ -3,7 +3,7 @@ package io.relais.cluster.startup;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.membership.Membership;
 import io.relais.cluster.membership.Membership.Phase;
-import io.relais.cluster.membership.NodeRemoved;
+import io.relais.cluster.membership.NodeRemovedException;
 import io.relais.cluster.membership.RecoveryAdvice;
 import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Presence.Standing;
@@ -87,7 +87,7 @@ public final class StartDiagnosis {
   private @Nullable IOException refusal(Membership own, Situation situation) {
     Map<String, Presence> others = situation.others;
     if (own.phase() == Phase.REMOVED) {
-      return new NodeRemoved(settings.data());
+      return new NodeRemovedException(settings.data());
     }
     if (situation.needsCopy && own.isReplacedBy(others.values())) {
       return null; // Startup joins the new cluster

@@ -2,7 +2,7 @@ package io.relais.cluster.startup;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.membership.KnownMembers;
@@ -17,7 +17,7 @@ import io.relais.cluster.peer.Presence;
 import io.relais.cluster.peer.Roster;
 import io.relais.runtime.Clock;
 import io.relais.runtime.Interval;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -174,12 +174,12 @@ public final class Startup {
     Step before = step;
     try {
       step = next();
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       if (e.isReadError() && canCopy()) {
         throw new IOException(members.onDamage(e), e);
       }
       repairOrThrow(e, e.isDamage(), Verdict.Kind.WITNESS);
-    } catch (LogFailure e) {
+    } catch (LogException e) {
       repairOrThrow(e, e.isDamage(), Verdict.Kind.DAMAGED_LOG);
     }
     if (step != before || step == Step.CATCH_UP) {
@@ -387,7 +387,7 @@ public final class Startup {
             .min(Comparator.naturalOrder());
     try {
       successor.ifPresent(leading::transferLeadership);
-    } catch (LogFailure e) {
+    } catch (LogException e) {
       LOG.info("This node could not hand over the leadership yet: {}", e.getMessage());
     }
   }

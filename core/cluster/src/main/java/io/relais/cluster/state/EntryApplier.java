@@ -5,7 +5,7 @@ import io.relais.cluster.state.AppliedMark.Point;
 import io.relais.storage.Command;
 import io.relais.storage.Outcome;
 import io.relais.storage.State;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -68,7 +68,7 @@ public final class EntryApplier implements AutoCloseable {
     }
     try {
       return applyAndWrite(at, entry, isOwn, each);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       throw e; // the disk of this node, and not the entry
     } catch (RuntimeException | Error e) {
       LOG.error("This node cannot apply {}. {}", name(at, entry), WAY_OUT.formatted(at.index()));

@@ -6,7 +6,7 @@ import io.relais.storage.Command;
 import io.relais.storage.CommandCodec;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,12 +51,12 @@ public record LogEntry(
     return new ByteReader(bytes, 1).u8();
   }
 
-  /// @throws StoreFailure if the entry is damaged, or has a format that this build cannot read
+  /// @throws StoreException if the entry is damaged, or has a format that this build cannot read
   public static LogEntry read(byte[] bytes) {
     var from = new ByteReader(bytes);
     int format = from.u1();
     if (!ClusterFormats.OWN.reads(format)) {
-      throw new StoreFailure(
+      throw new StoreException(
           "An entry for the cluster's log has the format %d, but this node %s. Run the same version of Relais as on the other nodes"
               .formatted(format, ClusterFormats.OWN));
     }
@@ -64,7 +64,7 @@ public record LogEntry(
     long wallMillis = from.u8();
     Report report = format > 1 ? new Report(from.u8(), from.u8()) : Report.NONE;
     if (!(CommandCodec.read(from) instanceof Command.BeginBatch begin)) {
-      throw new StoreFailure("A log entry does not identify its batch");
+      throw new StoreException("A log entry does not identify its batch");
     }
     List<Command> commands = new ArrayList<>();
     while (!from.isAtEnd()) {

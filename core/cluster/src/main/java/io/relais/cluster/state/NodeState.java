@@ -36,7 +36,7 @@ public final class NodeState {
 
   /// Restores the state from the tables. The log time lacks the downtime until [#resumeTime].
   ///
-  /// @throws StoreFailure if they cannot be read
+  /// @throws StoreException if they cannot be read
   public NodeState(Tables tables, Clock clock) {
     this.clock = clock;
     this.syncs = new SyncTimes(clock);

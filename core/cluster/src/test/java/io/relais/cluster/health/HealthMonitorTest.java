@@ -11,7 +11,7 @@ import io.relais.cluster.membership.Majority;
 import io.relais.cluster.membership.Membership;
 import io.relais.cluster.peer.Presence;
 import io.relais.runtime.ManualClock;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -51,7 +51,7 @@ class HealthMonitorTest {
   HealthMonitorTest() throws IOException {}
 
   private void stepTwice(
-      @Nullable String original, @Nullable StoreFailure damage, Presence... others)
+      @Nullable String original, @Nullable StoreException damage, Presence... others)
       throws IOException {
     for (int i = 0; i < 2; i++) {
       monitor.step(own, Majority.of(own, List.of(others)), VOTERS, original, damage);
@@ -61,7 +61,7 @@ class HealthMonitorTest {
 
   @Test
   void a_damaged_node_serves_until_the_others_can_do_without_it() throws IOException {
-    StoreFailure damage = StoreFailure.damage("9.sst", null);
+    StoreException damage = StoreException.damage("9.sst", null);
     stepTwice(null, damage, healthy("n2"));
     assertThat(stored.phase()).isEqualTo(Membership.Phase.MEMBER);
 
@@ -72,7 +72,7 @@ class HealthMonitorTest {
 
   @Test
   void a_read_error_stops_the_node_but_does_not_mark_its_data() {
-    StoreFailure error = StoreFailure.readError("9.sst", null);
+    StoreException error = StoreException.readError("9.sst", null);
 
     assertThatThrownBy(() -> stepTwice(null, error, healthy("n2"), healthy("n3")))
         .hasMessageContainingAll("9.sst", "verifies its data");

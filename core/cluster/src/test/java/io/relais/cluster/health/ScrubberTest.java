@@ -3,7 +3,7 @@ package io.relais.cluster.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.runtime.ManualClock;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -21,7 +21,7 @@ class ScrubberTest {
   private final StoreHealth health = new StoreHealth();
   private final List<Duration> waits = new ArrayList<>();
   private int intactPasses;
-  private StoreFailure failure = StoreFailure.damage("9.sst has a wrong checksum", null);
+  private StoreException failure = StoreException.damage("9.sst has a wrong checksum", null);
   private final Tables tables =
       (Tables)
           Proxy.newProxyInstance(
@@ -42,7 +42,7 @@ class ScrubberTest {
 
   @Test
   void a_clean_pass_clears_a_read_error() {
-    failure = StoreFailure.readError("9.sst: Input/output error", null);
+    failure = StoreException.readError("9.sst: Input/output error", null);
     List<Boolean> wasDamaged = new ArrayList<>();
 
     new Scrubber(tables, health, clock)

@@ -58,7 +58,7 @@ class KnownMembersTest {
   void a_node_is_removed_even_if_its_name_was_added_again() throws IOException {
     ofNewCluster().learn(FIRST.without("a").with("a", OWN, true));
 
-    assertThatThrownBy(this::start).isInstanceOf(NodeRemoved.class);
+    assertThatThrownBy(this::start).isInstanceOf(NodeRemovedException.class);
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.membership.Membership;
-import io.relais.cluster.membership.NodeRemoved;
+import io.relais.cluster.membership.NodeRemovedException;
 import io.relais.cluster.membership.RecoveryAdvice;
 import io.relais.cluster.peer.Roster;
 import io.relais.runtime.ManualClock;
@@ -51,7 +51,7 @@ class StartWatchTest {
         clock.advance(Duration.ofSeconds(5));
       }
     } finally {
-      assertThat(watch.end()).isInstanceOf(NodeRemoved.class);
+      assertThat(watch.end()).isInstanceOf(NodeRemovedException.class);
     }
   }
 }

@@ -42,7 +42,7 @@ public final class Birth {
       var lines = new StringBuilder();
       summarize("", Sparkplug.read(payload).metrics(), lines);
       return lines.toString();
-    } catch (InvalidProtobuf e) {
+    } catch (InvalidProtobufException e) {
       return "";
     }
   }

@@ -46,7 +46,7 @@ public final class ProtoReader {
   /// Moves to the next field. Its value must be read or skipped.
   ///
   /// @return its number
-  public int next() throws InvalidProtobuf {
+  public int next() throws InvalidProtobufException {
     long tag = varint();
     if (tag < 8 || tag > 0xFFFF_FFFFL) {
       throw invalid("a field tag is invalid");
@@ -57,7 +57,7 @@ public final class ProtoReader {
   }
 
   /// Moves to the next value of a packed list.
-  public void nextPacked(int wireType) throws InvalidProtobuf {
+  public void nextPacked(int wireType) throws InvalidProtobufException {
     if (++outermost.fields > FIELDS_MAX) {
       throw invalid("there are more than 200,000 values");
     }
@@ -69,7 +69,7 @@ public final class ProtoReader {
   }
 
   /// The bits of a number, without a sign if it has 32.
-  public long number(int wireType) throws InvalidProtobuf {
+  public long number(int wireType) throws InvalidProtobufException {
     expect(wireType);
     if (wireType == VARINT) {
       return varint();
@@ -82,18 +82,18 @@ public final class ProtoReader {
     return bits;
   }
 
-  public byte[] bytes() throws InvalidProtobuf {
+  public byte[] bytes() throws InvalidProtobufException {
     int from = takeSized();
     return Arrays.copyOfRange(bytes, from, at);
   }
 
-  public String text() throws InvalidProtobuf {
+  public String text() throws InvalidProtobufException {
     int from = takeSized();
     return new String(bytes, from, at - from, UTF_8);
   }
 
   /// An inner message, or a packed list.
-  public ProtoReader inner() throws InvalidProtobuf {
+  public ProtoReader inner() throws InvalidProtobufException {
     if (depth == DEPTH_MAX) {
       throw invalid("there are more than " + DEPTH_MAX + " levels");
     }
@@ -101,7 +101,7 @@ public final class ProtoReader {
     return new ProtoReader(bytes, from, at, this);
   }
 
-  public void skip() throws InvalidProtobuf {
+  public void skip() throws InvalidProtobufException {
     switch (type) {
       case VARINT, FIXED_32, FIXED_64 -> number(type);
       default -> takeSized();
@@ -117,18 +117,18 @@ public final class ProtoReader {
     return bits >= 0 ? Long.valueOf(bits) : new BigInteger(Long.toUnsignedString(bits));
   }
 
-  private int takeSized() throws InvalidProtobuf {
+  private int takeSized() throws InvalidProtobufException {
     expect(SIZED);
     return take(varint());
   }
 
-  private void expect(int wireType) throws InvalidProtobuf {
+  private void expect(int wireType) throws InvalidProtobufException {
     if (type != wireType) {
       throw invalid("field " + field + " does not match its type in the schema");
     }
   }
 
-  private long varint() throws InvalidProtobuf {
+  private long varint() throws InvalidProtobufException {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       byte next = bytes[take(1)];
@@ -141,7 +141,7 @@ public final class ProtoReader {
   }
 
   /// @return where the bytes begin
-  private int take(long count) throws InvalidProtobuf {
+  private int take(long count) throws InvalidProtobufException {
     if (count < 0 || count > end - at) {
       throw invalid("a value is cut off");
     }
@@ -149,7 +149,7 @@ public final class ProtoReader {
     return at - (int) count;
   }
 
-  private InvalidProtobuf invalid(String what) {
-    return new InvalidProtobuf(what + " at byte " + at);
+  private InvalidProtobufException invalid(String what) {
+    return new InvalidProtobufException(what + " at byte " + at);
   }
 }

@@ -66,7 +66,7 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
     return parts.matches() ? parts.group(1) + kind + parts.group(3) : null;
   }
 
-  public static Sparkplug read(byte[] payload) throws InvalidProtobuf {
+  public static Sparkplug read(byte[] payload) throws InvalidProtobufException {
     long millis = 0;
     long sequence = -1;
     List<Metric> metrics = new ArrayList<>();
@@ -77,7 +77,8 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
         case 3 -> sequence = from.number(VARINT);
         case 4 -> {
           if (from.text().equals("SPBV1.0_COMPRESSED")) {
-            throw new InvalidProtobuf("it is compressed; turn off compression at the edge node");
+            throw new InvalidProtobufException(
+                "it is compressed; turn off compression at the edge node");
           }
         }
         default -> from.skip();
@@ -86,7 +87,7 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
     return new Sparkplug(millis, sequence, metrics);
   }
 
-  private static Metric metric(ProtoReader from) throws InvalidProtobuf {
+  private static Metric metric(ProtoReader from) throws InvalidProtobufException {
     String name = "";
     Long alias = null;
     long millis = 0;
@@ -114,7 +115,7 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
     return new Metric(name, alias, millis, type, isNull ? null : value, members);
   }
 
-  private static List<Metric> members(ProtoReader template) throws InvalidProtobuf {
+  private static List<Metric> members(ProtoReader template) throws InvalidProtobufException {
     List<Metric> members = new ArrayList<>();
     boolean isDefinition = false;
     while (template.hasNext()) {

@@ -60,7 +60,8 @@ public final class TenantsFeature implements Feature {
                 .get("/api/v1/tenants", Role.VIEWER, "List the tenants and their resource usage")
                 .givesPageOf(TenantStatus.class)
                 .handler(this::list));
-    context.routes(new FormerMemberCalls(members, context.running(), context.api().audit())::addTo);
+    context.routes(
+        new FormerMemberEndpoints(members, context.running(), context.api().audit())::addTo);
     context.alarms(
         TenantAlarms.KINDS, new TenantAlarms(access, rules, context.running())::troubles);
     context.metrics(meters -> access.tenancy().all().forEach(one -> measure(one, meters)));

@@ -28,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The section `configuration`: what the API can set, nested as in relais.yaml.
 record DeclaredConfiguration(
-    ConfigurationCalls calls,
+    ConfigurationEndpoints calls,
     RunningConfiguration running,
     Revisions revisions,
     SettingSecrets secrets,
@@ -138,11 +138,12 @@ record DeclaredConfiguration(
       if (values.equals(before)) {
         review(running.configuration(), changes);
       } else {
-        ConfigurationCalls.Prepared next =
+        ConfigurationEndpoints.Prepared next =
             calls.prepare(values, changes.caller(), changes.address(), null);
         review(next.plan().configuration(), changes);
         describe(before, values, changes);
-        changes.needsRestart(ConfigurationCalls.told(null, next.changes(), List.of()).restart());
+        changes.needsRestart(
+            ConfigurationEndpoints.told(null, next.changes(), List.of()).restart());
         changes.add(() -> revisions.creation(next.revision()));
         changes.around(
             commit -> {

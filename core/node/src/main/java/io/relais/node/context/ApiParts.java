@@ -1,6 +1,6 @@
 package io.relais.node.context;
 
-import io.relais.node.configuration.ConfigurationCalls;
+import io.relais.node.configuration.ConfigurationEndpoints;
 import io.relais.rest.AuditLog;
 import io.relais.rest.CatchUp;
 import io.relais.rest.NodeRpc;
@@ -12,4 +12,4 @@ public record ApiParts(
     NodeRpc questions,
     CatchUp catchUp,
     Refusals refusals,
-    ConfigurationCalls configuration) {}
+    ConfigurationEndpoints configuration) {}

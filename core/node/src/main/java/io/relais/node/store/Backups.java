@@ -13,7 +13,7 @@ import io.relais.runtime.Clock;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -81,7 +81,7 @@ public final class Backups {
   private static void checkpoint(Store store, Path into) {
     try {
       store.checkpoint(into);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       if (!e.isDamage()) {
         throw e;
       }

@@ -3,7 +3,7 @@ package io.relais.node.store;
 import io.relais.cluster.ClusterNode;
 import io.relais.cluster.Store;
 import io.relais.cluster.log.Consensus;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.membership.ClusterSettings;
 import io.relais.cluster.startup.Engines;
@@ -15,7 +15,7 @@ import io.relais.server.config.HostPort;
 import io.relais.server.config.StoreKind;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.table.HeapTables;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
@@ -75,9 +75,9 @@ public final class Stores {
       }
       switch (e) {
         case IOException known -> throw known;
-        case StoreFailure failure ->
+        case StoreException failure ->
             throw new IOException("The store cannot be read: " + failure.getMessage(), failure);
-        case LogFailure failure -> throw new IOException(failure.getMessage(), failure);
+        case LogException failure -> throw new IOException(failure.getMessage(), failure);
         case InterruptedException stopped -> {
           Thread.currentThread().interrupt();
           throw new IOException("The node was stopped before it had joined its cluster", stopped);

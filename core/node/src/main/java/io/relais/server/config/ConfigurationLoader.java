@@ -287,7 +287,7 @@ public final class ConfigurationLoader {
       }
     } catch (NoSuchFileException missing) {
       problems.add(new Problem(origin, "does not exist"));
-    } catch (SavedText.Undecodable notText) {
+    } catch (SavedText.UndecodableTextException notText) {
       problems.add(new Problem(origin, String.valueOf(notText.getMessage())));
     } catch (AccessDeniedException denied) {
       problems.add(new Problem(origin, "is not readable by this user"));

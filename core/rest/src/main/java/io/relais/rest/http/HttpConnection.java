@@ -124,7 +124,7 @@ final class HttpConnection implements Runnable {
       }
       head = RequestHead.parse(buffer, from, end);
       from = end;
-    } catch (BadRequest e) {
+    } catch (BadRequestException e) {
       server.refusals().count(e.reason());
       refuse(e);
       return false;
@@ -138,7 +138,7 @@ final class HttpConnection implements Runnable {
     return more;
   }
 
-  private void refuse(BadRequest why) throws IOException {
+  private void refuse(BadRequestException why) throws IOException {
     byte[] problem =
         Json.MAPPER.writeValueAsBytes(
             new Problem("about:blank", why.title(), why.status(), why.getMessage(), null));
@@ -154,7 +154,7 @@ final class HttpConnection implements Runnable {
   // ---- reading
 
   /// @return the end of the head; -1 if the client has closed the connection
-  private int headEnd() throws IOException, BadRequest {
+  private int headEnd() throws IOException, BadRequestException {
     while (from == to || buffer[from] == '\r' || buffer[from] == '\n') {
       if (from < to) {
         from++; // some send an empty line behind a body
@@ -187,13 +187,13 @@ final class HttpConnection implements Runnable {
     }
   }
 
-  private void makeRoom() throws BadRequest {
+  private void makeRoom() throws BadRequestException {
     if (from > 0) {
       System.arraycopy(buffer, from, buffer, 0, to - from);
       to -= from;
       from = 0;
     } else if (buffer.length >= HEAD_BYTES_MAX) {
-      throw new BadRequest(
+      throw new BadRequestException(
           431,
           "Request header fields too large",
           "The URL and headers of a request are limited to " + HEAD_BYTES_MAX + " bytes",
@@ -201,7 +201,7 @@ final class HttpConnection implements Runnable {
     } else if (server.budget().take(buffer.length)) {
       buffer = Arrays.copyOf(buffer, 2 * buffer.length);
     } else {
-      throw new BadRequest(
+      throw new BadRequestException(
           503,
           "Unavailable",
           "There are too many large requests at once; try again",

@@ -23,7 +23,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
   }
 
   /// @param to the position after the empty line
-  static RequestHead parse(byte[] bytes, int from, int to) throws BadRequest {
+  static RequestHead parse(byte[] bytes, int from, int to) throws BadRequestException {
     var headers = new Headers();
     String[] first = null;
     int count = 0;
@@ -39,7 +39,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
         first = line.split(" ", -1);
       } else if (!line.isEmpty()) {
         if (++count > HEADERS_MAX) {
-          throw new BadRequest(
+          throw new BadRequestException(
               431,
               "Request header fields too large",
               "A request can have up to " + HEADERS_MAX + " headers",
@@ -52,25 +52,26 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
         || first.length != 3
         || !isToken(first[0])
         || !first[2].startsWith("HTTP/1.")) {
-      throw BadRequest.malformed("The request line is not of the form 'GET /path HTTP/1.1'");
+      throw BadRequestException.malformed(
+          "The request line is not of the form 'GET /path HTTP/1.1'");
     }
     boolean http11 = !first[2].equals("HTTP/1.0");
     int hosts = headers.getOrDefault("Host", List.of()).size();
     if (hosts > 1 || (hosts == 0 && http11)) {
-      throw BadRequest.malformed(
+      throw BadRequestException.malformed(
           "A request needs exactly one Host header, but this one has " + hosts);
     }
     return new RequestHead(first[0], uri(first[1]), http11, headers, length(headers, http11));
   }
 
-  private static void header(String line, Headers into) throws BadRequest {
+  private static void header(String line, Headers into) throws BadRequestException {
     int colon = line.indexOf(':');
     if (colon < 0 || !isToken(line.substring(0, colon))) {
-      throw BadRequest.malformed("A header is not of the form 'Name: value'");
+      throw BadRequestException.malformed("A header is not of the form 'Name: value'");
     }
     String value = line.substring(colon + 1).strip();
     if (value.chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7F)) {
-      throw BadRequest.malformed("A header contains a control character");
+      throw BadRequestException.malformed("A header contains a control character");
     }
     into.add(line.substring(0, colon), value);
   }
@@ -86,7 +87,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
                         || MARKS.indexOf(c) >= 0);
   }
 
-  private static URI uri(String target) throws BadRequest {
+  private static URI uri(String target) throws BadRequestException {
     try {
       var uri = new URI(target);
       String path = uri.getRawPath();
@@ -96,10 +97,10 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
     } catch (URISyntaxException e) {
       // said below
     }
-    throw BadRequest.malformed("The request URL is not encoded correctly");
+    throw BadRequestException.malformed("The request URL is not encoded correctly");
   }
 
-  private static long length(Headers headers, boolean http11) throws BadRequest {
+  private static long length(Headers headers, boolean http11) throws BadRequestException {
     List<String> codings = headers.getOrDefault("Transfer-Encoding", List.of());
     List<String> lengths = headers.getOrDefault("Content-Length", List.of());
     if (!codings.isEmpty()) {
@@ -107,7 +108,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
           || !lengths.isEmpty()
           || codings.size() > 1
           || !codings.getFirst().toLowerCase(Locale.ROOT).equals("chunked")) {
-        throw BadRequest.malformed(
+        throw BadRequestException.malformed(
             "Transfer-Encoding must be 'chunked' or left out, and must not be combined with"
                 + " Content-Length");
       }
@@ -121,7 +122,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
         || length.isEmpty()
         || length.length() > LENGTH_DIGITS_MAX
         || !length.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw BadRequest.malformed("Content-Length is not a number");
+      throw BadRequestException.malformed("Content-Length is not a number");
     }
     return Long.parseLong(length);
   }

@@ -78,7 +78,7 @@ public interface History extends Sink {
   ///
   /// @return empty if nothing has ever been recorded
   default <T> Optional<T> read(Function<Snapshot, T> query) throws IOException {
-    throw new QueryFailure(NoHistory.MISSING);
+    throw new QueryException(NoHistory.MISSING);
   }
 
   /// How long it keeps the points of a rule, or at least their summaries.

@@ -69,27 +69,27 @@ public record NoHistory() implements History, History.Settings, Queries {
 
   @Override
   public Curves curves(Query query) {
-    throw new QueryFailure(MISSING);
+    throw new QueryException(MISSING);
   }
 
   @Override
   public Rows sql(String sql) {
-    throw new QueryFailure(MISSING);
+    throw new QueryException(MISSING);
   }
 
   @Override
   public Export export(Query query, ExportFormat format) {
-    throw new QueryFailure(MISSING);
+    throw new QueryException(MISSING);
   }
 
   @Override
   public Export export(String sql, ExportFormat format) {
-    throw new QueryFailure(MISSING);
+    throw new QueryException(MISSING);
   }
 
   @Override
   public Export exportWithLocalTimes(Query query, ExportFormat format) {
-    throw new QueryFailure(MISSING);
+    throw new QueryException(MISSING);
   }
 
   @Override
@@ -104,6 +104,6 @@ public record NoHistory() implements History, History.Settings, Queries {
 
   @Override
   public Upload receive(InputStream file) {
-    throw new QueryFailure(MISSING);
+    throw new QueryException(MISSING);
   }
 }

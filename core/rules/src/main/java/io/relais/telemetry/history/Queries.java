@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads a [History]. A query that is wrong or takes too long throws [QueryFailure].
+/// Reads a [History]. A query that is wrong or takes too long throws [QueryException].
 ///
 /// Owner: any thread that may wait.
 public interface Queries {
@@ -34,7 +34,7 @@ public interface Queries {
 
   /// Exports CSV with times like `2027-01-31 13:00:00.000` in the query's time zone.
   default Export exportWithLocalTimes(Query query, ExportFormat format) throws IOException {
-    throw new QueryFailure("This history cannot export local times");
+    throw new QueryException("This history cannot export local times");
   }
 
   Upload receive(InputStream file) throws IOException;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// internal.
 ///
 /// A value is a `Double`, a `Long`, a `String` or null. Results arrive in no particular order.
-/// Every method can throw [QueryFailure].
+/// Every method can throw [QueryException].
 ///
 /// Owner: the query thread, during [History#read].
 public interface Snapshot {

@@ -31,11 +31,11 @@ public final class ValueBudget {
     charge(cost);
   }
 
-  /// @throws QueryFailure beyond the limit
+  /// @throws QueryException beyond the limit
   public void charge(long values) {
     used += values;
     if (used > limit) {
-      throw new QueryFailure(
+      throw new QueryException(
           "the statement exceeds the limit of "
               + limit
               + " values, which depends on the heap size; select a shorter time range or fewer series, aggregate over longer intervals, or export the points");

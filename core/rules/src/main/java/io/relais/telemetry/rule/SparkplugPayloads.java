@@ -1,7 +1,7 @@
 package io.relais.telemetry.rule;
 
 import io.relais.formats.protobuf.Birth;
-import io.relais.formats.protobuf.InvalidProtobuf;
+import io.relais.formats.protobuf.InvalidProtobufException;
 import io.relais.formats.protobuf.Sparkplug;
 import io.relais.telemetry.rule.Unreadable.Reason;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ final class SparkplugPayloads {
     Sparkplug payload;
     try {
       payload = Sparkplug.read(arrival.message().payload());
-    } catch (InvalidProtobuf e) {
+    } catch (InvalidProtobufException e) {
       throw new Unreadable(
           Reason.INVALID_PAYLOAD,
           "The payload cannot be read as Sparkplug B: " + e.getMessage() + ".");

@@ -3,7 +3,7 @@ package io.relais.storage.table;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Reads what a [ByteWriter] wrote. What ends too early is a [StoreFailure].
+/// Reads what a [ByteWriter] wrote. What ends too early is a [StoreException].
 public final class ByteReader {
   private final byte[] array;
   private int at;
@@ -28,7 +28,7 @@ public final class ByteReader {
 
   private void need(int count) {
     if (count < 0 || array.length - at < count) {
-      throw new StoreFailure(
+      throw new StoreException(
           "A record of %d bytes is truncated: expected %d more bytes at offset %d"
               .formatted(array.length, count, at));
     }
@@ -61,13 +61,13 @@ public final class ByteReader {
         return value;
       }
     }
-    throw new StoreFailure("A number in a record has more than ten bytes");
+    throw new StoreException("A number in a record has more than ten bytes");
   }
 
   public int variableInt() {
     long value = variable();
     if (value < 0 || value > Integer.MAX_VALUE) {
-      throw new StoreFailure("A number in a record is out of range: " + value);
+      throw new StoreException("A number in a record is out of range: " + value);
     }
     return (int) value;
   }

@@ -48,7 +48,7 @@ public final class HeapTables implements Tables {
 
   @Override
   public void checkpoint(Path into) {
-    throw new StoreFailure("Nothing is stored on disk (store: memory)");
+    throw new StoreException("Nothing is stored on disk (store: memory)");
   }
 
   @Override

@@ -20,7 +20,7 @@ public interface TableEngine {
 
   /// Opens the tables, or creates them.
   ///
-  /// @throws StoreFailure if they are damaged
+  /// @throws StoreException if they are damaged
   Tables open(Path folder, long cacheBytes);
 
   /// Opens existing tables, and changes no file.
@@ -32,7 +32,7 @@ public interface TableEngine {
   /// Reads a checkpoint that was made between two writes, and compares the checksums. Changes no
   /// file.
   ///
-  /// @throws StoreFailure with the name of a damaged file
+  /// @throws StoreException with the name of a damaged file
   default void verify(Path folder) throws IOException {
     checkCheckpoint(folder);
     try (Tables tables = openToRead(folder, 1 << 20)) {
@@ -40,18 +40,18 @@ public interface TableEngine {
     }
   }
 
-  /// @throws StoreFailure for the first one
+  /// @throws StoreException for the first one
   static void requireNone(List<Damage> damages) {
     if (!damages.isEmpty()) {
       Damage first = damages.getFirst();
-      throw StoreFailure.damage(
+      throw StoreException.damage(
           "The record at byte %d of %s is damaged".formatted(first.offset(), first.file()), null);
     }
   }
 
   /// Checks that no part of a checkpoint is missing, without reading its table files completely.
   ///
-  /// @throws StoreFailure with the name of a damaged file
+  /// @throws StoreException with the name of a damaged file
   void checkCheckpoint(Path folder) throws IOException;
 
   /// The same for tables that a node has written to. It finds losses that [#open] would overlook.

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Sorted keys with values, which store the state. Changes are written in batches. Keys are
 /// compared as unsigned bytes. The first byte of a key says to which table it belongs.
 ///
-/// Owner: the applier's thread. Errors are [StoreFailure]s. After a failed write, nothing more may
-/// be written.
+/// Owner: the applier's thread. Errors are [StoreException]s. After a failed write, nothing more
+/// may be written.
 public interface Tables extends AutoCloseable {
   /// Whether data survives a crash of the machine after a sync.
   boolean isDurable();
@@ -50,7 +50,7 @@ public interface Tables extends AutoCloseable {
 
   /// Reads everything and compares the checksums.
   ///
-  /// @throws StoreFailure with the name of a damaged file
+  /// @throws StoreException with the name of a damaged file
   default void verify() {}
 
   /// Compares the checksums of one file after another, while the tables are in use. Any thread, but
@@ -58,12 +58,12 @@ public interface Tables extends AutoCloseable {
   ///
   /// @param afterFile gets the size of each file, or of a group of huge values, and returns whether
   ///   to continue
-  /// @throws StoreFailure with the name of a damaged file
+  /// @throws StoreException with the name of a damaged file
   default void scrub(LongPredicate afterFile) {}
 
   /// Checks that a folder from [#checkpoint] can be opened and read completely. Any thread.
   ///
-  /// @throws StoreFailure with the name of a damaged file
+  /// @throws StoreException with the name of a damaged file
   default void verifyCheckpoint(Path folder) {}
 
   @Override

@@ -9,7 +9,7 @@ import io.relais.storage.RetainedMessages;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Cursor;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
@@ -60,7 +60,7 @@ final class CheckedTables {
   void attempt(String where, Runnable work) {
     try {
       work.run();
-    } catch (StoreFailure | Wrong e) {
+    } catch (StoreException | Wrong e) {
       found.damage(where, String.valueOf(e.getMessage()));
     }
   }
@@ -118,7 +118,7 @@ final class CheckedTables {
       var parts = new ByteReader(at, 1);
       String clientId = parts.string();
       return "%s '%s' of client '%s'".formatted(what, new String(parts.rest(), UTF_8), clientId);
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       return what + " " + Arrays.toString(at);
     }
   }

@@ -2,7 +2,7 @@ package io.relais.storage.tools;
 
 import io.relais.storage.DataDirectory;
 import io.relais.storage.Meta;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
@@ -124,11 +124,11 @@ public final class StoreCheck {
         try {
           tables.verify();
           directory.engine().checkFiles(state);
-        } catch (StoreFailure e) {
+        } catch (StoreException e) {
           found.damage(state.toString(), String.valueOf(e.getMessage()));
         }
         new RecordCheck(tables, found).run();
-      } catch (StoreFailure e) {
+      } catch (StoreException e) {
         found.damage(state.toString(), String.valueOf(e.getMessage()));
       }
     } else if (DataDirectory.wasUsed(directory.path())) {

@@ -43,20 +43,21 @@ public final class StoreImport implements AutoCloseable {
     }
   }
 
-  /// @throws InvalidItem if the item cannot be, or not here; the import can only be given up then
-  public void put(StoredItem item) throws InvalidItem {
+  /// @throws InvalidItemException if the item cannot be, or not here; the import can only be given
+  ///   up then
+  public void put(StoredItem item) throws InvalidItemException {
     writer.put(item);
   }
 
   /// Verifies what was written, and makes it the state.
   ///
-  /// @throws InvalidItem if the items do not go together
-  public StoreCheck.Report finish() throws InvalidItem, IOException {
+  /// @throws InvalidItemException if the items do not go together
+  public StoreCheck.Report finish() throws InvalidItemException, IOException {
     writer.finish();
     StoreCheck.Report report = StoreCheck.check(tables);
     if (!report.isSound()) {
       StoreCheck.Damage first = report.damages().getFirst();
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the items are inconsistent: %s%s"
               .formatted(
                   first,

@@ -22,7 +22,7 @@ import io.relais.storage.Users;
 import io.relais.storage.table.ByteReader;
 import io.relais.storage.table.ByteWriter;
 import io.relais.storage.table.Cursor;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ public final class StoreReader {
     this.items = items;
   }
 
-  /// @throws StoreFailure if the tables hold something that cannot be read
+  /// @throws StoreException if the tables hold something that cannot be read
   public static void read(Tables tables, Consumer<StoredItem> items) {
     new StoreReader(tables, items).run();
   }
@@ -173,8 +173,8 @@ public final class StoreReader {
     return Records.readMessage(new ByteReader(stored));
   }
 
-  private static StoreFailure notThere(long id) {
-    return new StoreFailure("Message " + id + " is referenced but missing");
+  private static StoreException notThere(long id) {
+    return new StoreException("Message " + id + " is referenced but missing");
   }
 
   private void session(String clientId, byte[] value, Entries entries) {
@@ -230,7 +230,7 @@ public final class StoreReader {
     }
     byte[] stored = tables.get(Keys.text(key, Keys.WILL, session.clientId).copy());
     if (stored == null) {
-      throw new StoreFailure("The will of client '" + session.clientId + "' is missing");
+      throw new StoreException("The will of client '" + session.clientId + "' is missing");
     }
     return Records.readWill(new ByteReader(stored));
   }

@@ -66,10 +66,10 @@ public final class StoreWriter {
     this.tables = tables;
   }
 
-  /// @throws InvalidItem with a message for people. Nothing of the item was written then
-  public void put(StoredItem item) throws InvalidItem {
+  /// @throws InvalidItemException with a message for people. Nothing of the item was written then
+  public void put(StoredItem item) throws InvalidItemException {
     if ((header == null) != (item instanceof StoredItem.Header)) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           header == null
               ? "the header must come first"
               : "only one header is allowed, at the beginning");
@@ -120,18 +120,18 @@ public final class StoreWriter {
   /// Puts [#value] at [#key].
   ///
   /// @param what names the record in the message if it exists already
-  private void putOnce(ByteWriter at, String what) throws InvalidItem {
+  private void putOnce(ByteWriter at, String what) throws InvalidItemException {
     byte[] bytes = at.copy();
     if (pending.contains(ByteBuffer.wrap(bytes)) || tables.get(bytes) != null) {
-      throw new InvalidItem(what + " appears more than once");
+      throw new InvalidItemException(what + " appears more than once");
     }
     pending.add(ByteBuffer.wrap(bytes));
     writes.put(at, value);
   }
 
-  private void header(StoredItem.Header h) throws InvalidItem {
+  private void header(StoredItem.Header h) throws InvalidItemException {
     if (!StoreFormat.KNOWN.contains(h.format())) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the format is %d, but this version of Relais reads %s; import it with the version that wrote it"
               .formatted(h.format(), StoreFormat.KNOWN));
     }
@@ -147,16 +147,16 @@ public final class StoreWriter {
     return known;
   }
 
-  private long number(long number, String what) throws InvalidItem {
+  private long number(long number, String what) throws InvalidItemException {
     if (number < 1 || number > header().lastNumber()) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the number of %s is %d, but must be from 1 to the header's lastNumber, %d"
               .formatted(what, number, header().lastNumber()));
     }
     return number;
   }
 
-  private void message(StoredItem.PooledMessage m) throws InvalidItem {
+  private void message(StoredItem.PooledMessage m) throws InvalidItemException {
     number(m.id(), "a message");
     Records.writeMessage(value.clear(), m.message());
     putOnce(Keys.number(key, Keys.POOLED, m.id()), "message " + m.id());
@@ -166,9 +166,9 @@ public final class StoreWriter {
     bytes += m.message().bytes();
   }
 
-  private void session(StoredItem.Session s) throws InvalidItem {
+  private void session(StoredItem.Session s) throws InvalidItemException {
     if (s.epoch() > header().position()) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the epoch of the session is %d, but must be at most the header's position, %d"
               .formatted(s.epoch(), header().position()));
     }
@@ -219,23 +219,24 @@ public final class StoreWriter {
     }
   }
 
-  private StoredSession.At at(StoredItem.@Nullable Scheduled scheduled) throws InvalidItem {
+  private StoredSession.At at(StoredItem.@Nullable Scheduled scheduled)
+      throws InvalidItemException {
     return scheduled == null
         ? StoredSession.At.NEVER
         : new StoredSession.At(
             scheduled.atMillis(), number(scheduled.number(), "a scheduled session event"));
   }
 
-  private void due(StoredSession.At at, Due what) throws InvalidItem {
+  private void due(StoredSession.At at, Due what) throws InvalidItemException {
     Records.writeDue(value.clear(), what);
     putOnce(
         Keys.pair(key, Keys.DUE, at.millis(), at.number()),
         "the event scheduled at %d with number %d".formatted(at.millis(), at.number()));
   }
 
-  private void group(StoredItem.Group g) throws InvalidItem {
+  private void group(StoredItem.Group g) throws InvalidItemException {
     if (!g.filter().isShared()) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the group has the filter '%s'; expected $share/GROUP/FILTER or $queue/NAME/FILTER"
               .formatted(g.filter().text()));
     }
@@ -246,16 +247,16 @@ public final class StoreWriter {
 
   // ---- queues
 
-  private void begin(StoredItem.QueueBounds bounds, boolean ofGroup) throws InvalidItem {
+  private void begin(StoredItem.QueueBounds bounds, boolean ofGroup) throws InvalidItemException {
     number(bounds.queue(), "a queue");
     if (bounds.head() < 0 || bounds.next() < bounds.head()) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the queue has head %d and next %d; head must be 0 or more, and next must not be less than head"
               .formatted(bounds.head(), bounds.next()));
     }
     endQueue();
     if (!queues.add(bounds.queue())) {
-      throw new InvalidItem("queue " + bounds.queue() + " appears more than once");
+      throw new InvalidItemException("queue " + bounds.queue() + " appears more than once");
     }
     queue = bounds;
     isGroup = ofGroup;
@@ -275,20 +276,20 @@ public final class StoreWriter {
     writes.put(Keys.number(key, Keys.QUEUE, ended.queue()), value);
   }
 
-  private void entry(StoredItem.Entry e) throws InvalidItem {
+  private void entry(StoredItem.Entry e) throws InvalidItemException {
     StoredItem.QueueBounds bounds = queue;
     if (bounds == null || e.queue() != bounds.queue()) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the entry belongs to queue %d; entries must follow the session or group that owns their queue, but the current queue is %s"
               .formatted(e.queue(), bounds == null ? "none" : Long.toString(bounds.queue())));
     }
     if (e.sequence() <= after || e.sequence() >= bounds.next()) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the sequence of the entry is %d, but must be at least %d and less than the queue's next, %d"
               .formatted(e.sequence(), after + 1, bounds.next()));
     }
     if (e.qos() < 1 || e.qos() > 2) {
-      throw new InvalidItem("the qos of an entry must be 1 or 2, not " + e.qos());
+      throw new InvalidItemException("the qos of an entry must be 1 or 2, not " + e.qos());
     }
     int messageBytes = e.message() == null ? pooledBytes(e.pooledId()) : e.message().bytes();
     Records.writeEntry(
@@ -314,37 +315,37 @@ public final class StoreWriter {
     bytes += e.message() == null ? 0 : messageBytes;
   }
 
-  private int pooledBytes(long id) throws InvalidItem {
+  private int pooledBytes(long id) throws InvalidItemException {
     var count = new ByteReader(pooled(Keys.REFERENCES, id));
     count.variable();
     return count.variableInt();
   }
 
-  private byte[] pooled(char table, long id) throws InvalidItem {
+  private byte[] pooled(char table, long id) throws InvalidItemException {
     if (pending.contains(ByteBuffer.wrap(Keys.number(key, Keys.POOLED, id).copy()))) {
       flush(false);
     }
     byte[] stored = tables.get(Keys.number(key, table, id).copy());
     if (stored == null) {
-      throw new InvalidItem("message " + id + " must be defined before it is referenced");
+      throw new InvalidItemException("message " + id + " must be defined before it is referenced");
     }
     return stored;
   }
 
   // ---- messages at topics and times
 
-  private void retained(StoredItem.Retained r) throws InvalidItem {
+  private void retained(StoredItem.Retained r) throws InvalidItemException {
     Message message =
         r.message() == null
             ? Records.readMessage(new ByteReader(pooled(Keys.POOLED, r.pooledId())))
             : r.message();
     if (!message.topic().equals(r.topic())) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "topic '%s' cannot retain a message published to '%s'"
               .formatted(r.topic(), message.topic()));
     }
     if (message.payload().length == 0) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "a retained message must have a payload; without one nothing is retained");
     }
     long at = message.expiresAtMillis();
@@ -364,7 +365,7 @@ public final class StoreWriter {
     bytes += r.message() == null ? 0 : message.bytes();
   }
 
-  private void delayed(StoredItem.Delayed d) throws InvalidItem {
+  private void delayed(StoredItem.Delayed d) throws InvalidItemException {
     number(d.number(), "a delayed message");
     value.clear().u8(d.dueAtMillis());
     Records.writeMessage(value, d.message());
@@ -378,12 +379,13 @@ public final class StoreWriter {
 
   // ---- streams
 
-  private void stream(StoredItem.Stream s) throws InvalidItem {
+  private void stream(StoredItem.Stream s) throws InvalidItemException {
     if (s.nodes().isEmpty()
         || (Topics.problemWithFilter(s.filter()) != null
             && (s.filter().isEmpty()
                 || s.filter().lines().anyMatch(one -> Topics.problemWithFilter(one) != null)))) {
-      throw new InvalidItem("stream '" + s.name() + "' needs a valid filter and at least one node");
+      throw new InvalidItemException(
+          "stream '" + s.name() + "' needs a valid filter and at least one node");
     }
     Map<String, List<String>> wanted = new TreeMap<>();
     s.nodes().forEach(node -> wanted.put(node, List.of(Streams.REPLAY)));
@@ -403,10 +405,10 @@ public final class StoreWriter {
     putOnce(Keys.number(key, Keys.STREAM, s.id()), "stream " + s.id());
   }
 
-  private void recorded(StoredItem.Recorded r) throws InvalidItem {
+  private void recorded(StoredItem.Recorded r) throws InvalidItemException {
     StreamState s = stream;
     if (s == null) {
-      throw new InvalidItem("a recorded message must follow its stream");
+      throw new InvalidItemException("a recorded message must follow its stream");
     }
     StreamBlock.add(value.clear(), s.next(), r.arrivalMillis(), r.message());
     long size = (long) value.length() + StoredStream.BLOCK_OVERHEAD_BYTES;
@@ -430,10 +432,10 @@ public final class StoreWriter {
 
   /// Counts the references, and completes the state on disk.
   ///
-  /// @throws InvalidItem if there was no header, or a message that nobody refers to
-  public void finish() throws InvalidItem {
+  /// @throws InvalidItemException if there was no header, or a message that nobody refers to
+  public void finish() throws InvalidItemException {
     if (header == null) {
-      throw new InvalidItem("the input is empty; the first line must be the header");
+      throw new InvalidItemException("the input is empty; the first line must be the header");
     }
     endQueue();
     flush(false);
@@ -461,7 +463,7 @@ public final class StoreWriter {
         delayedCount);
   }
 
-  private void countReferences() throws InvalidItem {
+  private void countReferences() throws InvalidItemException {
     long[] unused = {0};
     new PoolReferences(tables, PoolReferences.WINDOW, queue -> true)
         .count(
@@ -489,7 +491,7 @@ public final class StoreWriter {
               }
             });
     if (unused[0] != 0) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "message " + unused[0] + " is never referenced; remove it, or add a reference to it");
     }
   }

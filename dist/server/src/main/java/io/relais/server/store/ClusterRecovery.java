@@ -8,7 +8,7 @@ import io.relais.plugins.rocksdb.RocksEngine;
 import io.relais.server.config.ClusterConfiguration;
 import io.relais.server.config.Configuration;
 import io.relais.storage.DataDirectory;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class ClusterRecovery {
               configuration == null ? null : target(configuration),
               skipped,
               new Engines(new RocksEngine(), CACHE_BYTES, new Raft()));
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       throw new IOException(e.getMessage() + ". Nothing was changed", e);
     }
     String node = result.target().node();

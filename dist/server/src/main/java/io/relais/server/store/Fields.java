@@ -1,6 +1,6 @@
 package io.relais.server.store;
 
-import io.relais.storage.tools.InvalidItem;
+import io.relais.storage.tools.InvalidItemException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,9 +31,9 @@ final class Fields {
     return field == null || field.isNull() ? null : field;
   }
 
-  private InvalidItem wrong(String name, String right) {
+  private InvalidItemException wrong(String name, String right) {
     JsonNode field = object.get(name);
-    return new InvalidItem(
+    return new InvalidItemException(
         field == null
             ? "%s%s is missing; it must be %s".formatted(path, name, right)
             : "%s%s is invalid; it must be %s".formatted(path, name, right));
@@ -43,7 +43,7 @@ final class Fields {
     return get(name) != null;
   }
 
-  @Nullable String textOrNull(String name) throws InvalidItem {
+  @Nullable String textOrNull(String name) throws InvalidItemException {
     JsonNode field = get(name);
     if (field == null) {
       return null;
@@ -54,7 +54,7 @@ final class Fields {
     return field.stringValue();
   }
 
-  String text(String name) throws InvalidItem {
+  String text(String name) throws InvalidItemException {
     String text = textOrNull(name);
     if (text == null) {
       throw wrong(name, "a string");
@@ -63,7 +63,7 @@ final class Fields {
   }
 
   /// @return false where it is missing
-  boolean is(String name) throws InvalidItem {
+  boolean is(String name) throws InvalidItemException {
     JsonNode field = get(name);
     if (field != null && !field.isBoolean()) {
       throw wrong(name, "true or false");
@@ -71,7 +71,7 @@ final class Fields {
     return field != null && field.booleanValue();
   }
 
-  long number(String name, long least) throws InvalidItem {
+  long number(String name, long least) throws InvalidItemException {
     JsonNode field = get(name);
     if (field == null
         || !field.isIntegralNumber()
@@ -82,11 +82,11 @@ final class Fields {
     return field.longValue();
   }
 
-  long numberOr(String name, long otherwise) throws InvalidItem {
+  long numberOr(String name, long otherwise) throws InvalidItemException {
     return has(name) ? number(name, 0) : otherwise;
   }
 
-  int small(String name, int least, int most) throws InvalidItem {
+  int small(String name, int least, int most) throws InvalidItemException {
     JsonNode field = get(name);
     if (field == null || !isWithin(field, least, most)) {
       throw wrong(name, "a whole number from %d to %d".formatted(least, most));
@@ -102,12 +102,12 @@ final class Fields {
   }
 
   /// @return 0 where it is missing
-  int smallOr(String name, int most) throws InvalidItem {
+  int smallOr(String name, int most) throws InvalidItemException {
     return has(name) ? small(name, 0, most) : 0;
   }
 
   /// @return empty where it is missing
-  List<Integer> smalls(String name, int most) throws InvalidItem {
+  List<Integer> smalls(String name, int most) throws InvalidItemException {
     List<Integer> numbers = new ArrayList<>();
     for (JsonNode element : elements(name)) {
       if (!isWithin(element, 1, most)) {
@@ -119,7 +119,7 @@ final class Fields {
   }
 
   /// @return empty where it is missing
-  List<String> texts(String name) throws InvalidItem {
+  List<String> texts(String name) throws InvalidItemException {
     List<String> texts = new ArrayList<>();
     for (JsonNode element : elements(name)) {
       if (!element.isString()) {
@@ -130,7 +130,7 @@ final class Fields {
     return texts;
   }
 
-  private List<JsonNode> elements(String name) throws InvalidItem {
+  private List<JsonNode> elements(String name) throws InvalidItemException {
     JsonNode field = get(name);
     if (field == null) {
       return List.of();
@@ -143,7 +143,7 @@ final class Fields {
     return elements;
   }
 
-  @Nullable Fields objectOrNull(String name) throws InvalidItem {
+  @Nullable Fields objectOrNull(String name) throws InvalidItemException {
     JsonNode field = get(name);
     if (field == null) {
       return null;
@@ -155,7 +155,7 @@ final class Fields {
   }
 
   /// @return empty where it is missing
-  List<Fields> objects(String name) throws InvalidItem {
+  List<Fields> objects(String name) throws InvalidItemException {
     List<Fields> all = new ArrayList<>();
     for (JsonNode element : elements(name)) {
       if (!(element instanceof ObjectNode inner)) {
@@ -166,11 +166,11 @@ final class Fields {
     return all;
   }
 
-  /// @throws InvalidItem naming a field that nobody asked for
-  void end() throws InvalidItem {
+  /// @throws InvalidItemException naming a field that nobody asked for
+  void end() throws InvalidItemException {
     for (String name : object.propertyNames()) {
       if (!asked.contains(name)) {
-        throw new InvalidItem(
+        throw new InvalidItemException(
             "%s%s is not a known field; valid fields here are %s"
                 .formatted(path, name, String.join(", ", asked.stream().sorted().toList())));
       }

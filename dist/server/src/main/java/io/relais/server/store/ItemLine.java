@@ -9,7 +9,7 @@ import io.relais.protocol.Topics;
 import io.relais.storage.Command;
 import io.relais.storage.Message;
 import io.relais.storage.StoredSubscription;
-import io.relais.storage.tools.InvalidItem;
+import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoredItem;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -240,20 +240,20 @@ public final class ItemLine {
 
   // ---- reading
 
-  /// @throws InvalidItem with a sentence: what is wrong, and what would be right
-  public static StoredItem read(String line) throws InvalidItem {
+  /// @throws InvalidItemException with a sentence: what is wrong, and what would be right
+  public static StoredItem read(String line) throws InvalidItemException {
     JsonNode parsed;
     try {
       parsed = JSON.readTree(line);
     } catch (JacksonException e) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "column %d: %s; each line must be one JSON object"
               .formatted(
                   e.getLocation() == null ? 0 : e.getLocation().getColumnNr(),
                   firstLine(e.getOriginalMessage())));
     }
     if (!(parsed instanceof ObjectNode object)) {
-      throw new InvalidItem("each line must be one JSON object with a type");
+      throw new InvalidItemException("each line must be one JSON object with a type");
     }
     var from = new Fields(object, "");
     String type = from.text("type");
@@ -290,7 +290,7 @@ public final class ItemLine {
                   from.textOrNull("node"),
                   from.numberOr("incarnation", 0));
           default ->
-              throw new InvalidItem(
+              throw new InvalidItemException(
                   "the type is '%s'; it must be one of header, node, user, document, message, session, group, entry, retained, delayed, exclusive, stream, recorded, will-topic"
                       .formatted(type));
         };
@@ -303,7 +303,7 @@ public final class ItemLine {
     return end < 0 ? message : message.substring(0, end);
   }
 
-  private static StoredItem header(Fields from) throws InvalidItem {
+  private static StoredItem header(Fields from) throws InvalidItemException {
     from.textOrNull("version");
     return new StoredItem.Header(
         from.small("format", 0, Integer.MAX_VALUE),
@@ -313,52 +313,53 @@ public final class ItemLine {
         from.numberOr("lastNumber", 0));
   }
 
-  private static StoredItem user(Fields from) throws InvalidItem {
+  private static StoredItem user(Fields from) throws InvalidItemException {
     String username = from.text("username");
     String hash = from.text("passwordHash");
     if (username.isEmpty() || username.length() > 65_535) {
-      throw new InvalidItem("a username must have 1 to 65535 bytes");
+      throw new InvalidItemException("a username must have 1 to 65535 bytes");
     }
     if (!Passwords.looksLikeHash(hash)) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "the passwordHash of '%s' is not a supported password hash; create a hash with 'relais passwd'"
               .formatted(username));
     }
     List<String> groups = from.texts("groups");
     String wrong = Groups.problem(groups);
     if (wrong != null) {
-      throw new InvalidItem("the groups list of '%s' %s".formatted(username, wrong));
+      throw new InvalidItemException("the groups list of '%s' %s".formatted(username, wrong));
     }
     return new StoredItem.User(username, hash, groups);
   }
 
-  private static StoredItem document(Fields from) throws InvalidItem {
+  private static StoredItem document(Fields from) throws InvalidItemException {
     String collection = from.text("collection");
     String id = from.text("id");
     if (collection.isEmpty() || id.isEmpty()) {
-      throw new InvalidItem("a document must have a collection and an id");
+      throw new InvalidItemException("a document must have a collection and an id");
     }
     return new StoredItem.Document(collection, id, from.text("content"));
   }
 
-  private static StoredItem.QueueBounds bounds(Fields from) throws InvalidItem {
+  private static StoredItem.QueueBounds bounds(Fields from) throws InvalidItemException {
     return new StoredItem.QueueBounds(
         from.number("queue", 1), from.number("head", 0), from.number("next", 0));
   }
 
-  private static SubscriptionFilter filter(Fields from) throws InvalidItem {
+  private static SubscriptionFilter filter(Fields from) throws InvalidItemException {
     return filter(from.text("filter"));
   }
 
-  private static SubscriptionFilter filter(String text) throws InvalidItem {
+  private static SubscriptionFilter filter(String text) throws InvalidItemException {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new InvalidItem("'%s' is not a valid topic filter: %s".formatted(text, e.getMessage()));
+      throw new InvalidItemException(
+          "'%s' is not a valid topic filter: %s".formatted(text, e.getMessage()));
     }
   }
 
-  private static StoredItem session(Fields from) throws InvalidItem {
+  private static StoredItem session(Fields from) throws InvalidItemException {
     Fields will = from.objectOrNull("will");
     Command.StoredWill stored = null;
     if (will != null) {
@@ -403,7 +404,7 @@ public final class ItemLine {
   }
 
   private static StoredItem.@Nullable Scheduled scheduled(@Nullable Fields from)
-      throws InvalidItem {
+      throws InvalidItemException {
     if (from == null) {
       return null;
     }
@@ -412,7 +413,7 @@ public final class ItemLine {
     return scheduled;
   }
 
-  private static StoredItem entry(Fields from) throws InvalidItem {
+  private static StoredItem entry(Fields from) throws InvalidItemException {
     String origin = from.textOrNull("from");
     boolean isShared = from.has("message");
     return new StoredItem.Entry(
@@ -428,7 +429,7 @@ public final class ItemLine {
         isShared ? null : message(from));
   }
 
-  private static StoredItem retained(Fields from) throws InvalidItem {
+  private static StoredItem retained(Fields from) throws InvalidItemException {
     boolean isShared = from.has("message");
     return new StoredItem.Retained(
         from.text("topic"),
@@ -438,11 +439,11 @@ public final class ItemLine {
         from.numberOr("expiryNumber", 0));
   }
 
-  private static Message message(Fields from) throws InvalidItem {
+  private static Message message(Fields from) throws InvalidItemException {
     String topic = from.text("topic");
     String problem = Topics.problemWithName(topic);
     if (problem != null) {
-      throw new InvalidItem("'%s' is not a valid topic: %s".formatted(topic, problem));
+      throw new InvalidItemException("'%s' is not a valid topic: %s".formatted(topic, problem));
     }
     String payload = from.text("payload");
     String encoding = from.textOrNull("encoding");
@@ -451,7 +452,7 @@ public final class ItemLine {
           case "text" -> payload.getBytes(StandardCharsets.UTF_8);
           case "base64" -> base64(payload, "payload");
           default ->
-              throw new InvalidItem(
+              throw new InvalidItemException(
                   "encoding is '%s'; it must be text or base64".formatted(encoding));
         };
     String properties = from.textOrNull("encodedProperties");
@@ -467,23 +468,23 @@ public final class ItemLine {
   }
 
   /// The broker trusts the properties of a stored message, and sends them as they are.
-  private static byte[] properties(String text) throws InvalidItem {
+  private static byte[] properties(String text) throws InvalidItemException {
     byte[] encoded = base64(text, "encodedProperties");
     try {
       PacketDecoder.checkForwardable(encoded);
     } catch (MalformedPacket e) {
-      throw new InvalidItem(
+      throw new InvalidItemException(
           "encodedProperties: %s; it must contain the properties of an MQTT 5.0 PUBLISH, without the length prefix"
               .formatted(e.getMessage()));
     }
     return encoded;
   }
 
-  private static byte[] base64(String text, String name) throws InvalidItem {
+  private static byte[] base64(String text, String name) throws InvalidItemException {
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new InvalidItem(name + " is not valid Base64: " + e.getMessage());
+      throw new InvalidItemException(name + " is not valid Base64: " + e.getMessage());
     }
   }
 }

@@ -12,10 +12,10 @@ import io.relais.storage.Backup;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
 import io.relais.storage.table.HeapTables;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
-import io.relais.storage.tools.InvalidItem;
+import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoreCheck;
 import io.relais.storage.tools.StoreImport;
 import io.relais.storage.tools.StoreReader;
@@ -235,7 +235,7 @@ public final class StoreFiles {
                 throw new UncheckedIOException(e);
               }
             });
-      } catch (StoreFailure e) {
+      } catch (StoreException e) {
         throw new IOException(e.getMessage() + "; run 'relais store check' for details", e);
       } catch (UncheckedIOException e) {
         throw new IOException(requireNonNull(e.getCause()).getMessage(), e);
@@ -264,7 +264,7 @@ public final class StoreFiles {
             to.put(ItemLine.read(number == 1 ? line.replaceFirst("^\uFEFF", "") : line));
           }
         }
-      } catch (InvalidItem e) {
+      } catch (InvalidItemException e) {
         throw nothing(name + " line " + number, String.valueOf(e.getMessage()));
       } catch (LineLimit.Exceeded e) {
         throw nothing(name + " line " + (number + 1), String.valueOf(e.getMessage()));
@@ -275,10 +275,10 @@ public final class StoreFiles {
       }
       try {
         return contents(to.finish());
-      } catch (InvalidItem e) {
+      } catch (InvalidItemException e) {
         throw nothing(name, String.valueOf(e.getMessage()));
       }
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       throw new IOException(e.getMessage() + "; nothing was imported", e);
     }
   }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.protocol.FuzzTarget;
 import io.relais.protocol.PacketDecoder;
 import io.relais.storage.tools.HeapImport;
-import io.relais.storage.tools.InvalidItem;
+import io.relais.storage.tools.InvalidItemException;
 import io.relais.storage.tools.StoredItem;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -74,7 +74,7 @@ class ExportFuzzTest implements FuzzTarget {
   }
 
   @Test
-  void the_stores_among_the_seeds_are_accepted() throws InvalidItem {
+  void the_stores_among_the_seeds_are_accepted() throws InvalidItemException {
     for (String store : STORES) {
       List<String> lines = (HEADER + store).lines().toList();
 
@@ -83,11 +83,11 @@ class ExportFuzzTest implements FuzzTarget {
   }
 
   @Override
-  public void parse(byte[] input) throws InvalidItem {
+  public void parse(byte[] input) throws InvalidItemException {
     List<String> export;
     try {
       export = exported(new String(input, UTF_8).lines().filter(line -> !line.isBlank()).toList());
-    } catch (InvalidItem refused) {
+    } catch (InvalidItemException refused) {
       return;
     }
     for (String line : export) {
@@ -104,7 +104,7 @@ class ExportFuzzTest implements FuzzTarget {
   }
 
   /// Imports the lines, and exports the store.
-  private static List<String> exported(List<String> lines) throws InvalidItem {
+  private static List<String> exported(List<String> lines) throws InvalidItemException {
     var store = new HeapImport();
     for (String line : lines) {
       store.put(ItemLine.read(line));

@@ -14,18 +14,18 @@ public final class HeapImport {
   private final HeapTables tables = new HeapTables();
   private final StoreWriter writer = new StoreWriter(tables);
 
-  public void put(StoredItem item) throws InvalidItem {
+  public void put(StoredItem item) throws InvalidItemException {
     writer.put(item);
   }
 
   /// Checks the store, and opens it as a node would.
   ///
   /// @return its items
-  public List<StoredItem> finish() throws InvalidItem {
+  public List<StoredItem> finish() throws InvalidItemException {
     writer.finish();
     StoreCheck.Report report = StoreCheck.check(tables);
     if (!report.isSound()) {
-      throw new InvalidItem("the items are inconsistent: " + report.damages().getFirst());
+      throw new InvalidItemException("the items are inconsistent: " + report.damages().getFirst());
     }
     List<StoredItem> items = new ArrayList<>();
     StoreReader.read(tables, items::add);

@@ -97,9 +97,9 @@ public final class AlarmsFeature implements Feature {
     notifications = Worker.virtual("notifier", notifier);
 
     context.routes(
-        new AlarmCalls(alarms, remote, log, incidents, api.audit(), api.questions())::addTo);
+        new AlarmEndpoints(alarms, remote, log, incidents, api.audit(), api.questions())::addTo);
     context.routes(
-        new ChannelCalls(
+        new ChannelEndpoints(
                 store,
                 NotificationSender.forTrials(context.taps()),
                 channels,

@@ -182,7 +182,8 @@ final class Mail {
         .min(Comparator.naturalOrder())
         .<IOException>map(
             code ->
-                ChannelFailure.ofSmtp(code, failure instanceof AuthenticationFailedException, why))
+                NotificationException.ofSmtp(
+                    code, failure instanceof AuthenticationFailedException, why))
         .orElseGet(() -> new IOException(why, failure));
   }
 }

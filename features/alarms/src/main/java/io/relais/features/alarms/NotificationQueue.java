@@ -47,7 +47,7 @@ final class NotificationQueue {
   private static final int WAITING_MAX = 1_000;
   private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(7);
 
-  /// For answers that [ChannelFailure#risksBan], in addition to the pause of the delivery.
+  /// For answers that [NotificationException#risksBan], in addition to the pause of the delivery.
   private static final Backoff AFTER_WARNINGS =
       new Backoff(Duration.ofMinutes(1), Duration.ofMinutes(15));
 
@@ -274,7 +274,7 @@ final class NotificationQueue {
         attempt.items().forEach(item -> onPartial(item, partial));
       }
       return Answer.TAKEN;
-    } catch (ChannelFailure e) {
+    } catch (NotificationException e) {
       if (e.risksBan && ++line.warnings > WARNINGS_FREE) {
         line.pauseEndMillis =
             store.logTimeMillis() + AFTER_WARNINGS.limit(line.warnings - WARNINGS_FREE).toMillis();

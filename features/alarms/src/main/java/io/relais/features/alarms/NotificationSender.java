@@ -42,8 +42,8 @@ final class NotificationSender {
   }
 
   /// @return who has not got it, if others have; null: all have
-  /// @throws IOException with a reason that has no secret. It is a [ChannelFailure] if the service
-  ///   has answered
+  /// @throws IOException with a reason that has no secret. It is a [NotificationException] if the
+  ///   service has answered
   Notification.@Nullable Partial send(Channel channel, Notification message)
       throws IOException, InterruptedException {
     if (Channels.lacksSecret(channel)) {
@@ -85,7 +85,7 @@ final class NotificationSender {
         String said =
             requests.describe(answer) + (more.isEmpty() ? "" : " (" + requests.quote(more) + ")");
         long ofTelegram = answer.json().at("/parameters/retry_after").asLong(0);
-        throw ChannelFailure.ofHttp(
+        throw NotificationException.ofHttp(
             answer.status(),
             ofTelegram > 0 ? Duration.ofSeconds(ofTelegram) : answer.pause(),
             hidden.length() < 8 ? said : said.replace(hidden, "(secret)"));

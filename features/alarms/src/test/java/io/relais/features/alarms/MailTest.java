@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class MailTest {
   private static Answer answer(MessagingException failure) {
-    return ((ChannelFailure) Mail.failure(failure, "why")).answer();
+    return ((NotificationException) Mail.failure(failure, "why")).answer();
   }
 
   private static MessagingException afterText(int code) {
@@ -53,6 +53,6 @@ class MailTest {
     var failure =
         new MessagingException("Cannot connect to port 587", new SocketTimeoutException());
 
-    assertThat(Mail.failure(failure, "why")).isNotInstanceOf(ChannelFailure.class);
+    assertThat(Mail.failure(failure, "why")).isNotInstanceOf(NotificationException.class);
   }
 }

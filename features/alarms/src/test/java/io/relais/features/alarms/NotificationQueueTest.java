@@ -40,7 +40,7 @@ class NotificationQueueTest {
       throw failure;
     }
     if (text.contains("spam")) {
-      throw ChannelFailure.ofSmtp(554, false, "554 rejected");
+      throw NotificationException.ofSmtp(554, false, "554 rejected");
     }
     text.lines().forEach(line -> arrived.add(line.replaceFirst(" \\(.* ago\\)", "")));
     return null;
@@ -112,7 +112,7 @@ class NotificationQueueTest {
 
   @Test
   void a_channel_that_refuses_everything_loses_nothing() {
-    failure = ChannelFailure.ofHttp(403, Duration.ZERO, "forbidden");
+    failure = NotificationException.ofHttp(403, Duration.ZERO, "forbidden");
     add("a", "b", "c");
     pass(3_600);
 
@@ -124,7 +124,7 @@ class NotificationQueueTest {
 
   @Test
   void new_alarms_do_not_hasten_the_next_login_with_a_wrong_password() {
-    failure = ChannelFailure.ofSmtp(535, true, "535 not accepted");
+    failure = NotificationException.ofSmtp(535, true, "535 not accepted");
 
     for (int minute = 0; minute < 60; minute++) {
       add("swings");
@@ -137,7 +137,7 @@ class NotificationQueueTest {
   @ParameterizedTest
   @CsvSource({"429, 300, 300", "503, 120, 120", "429, 0, 60", "429, 999999999, 3600"})
   void a_service_gets_the_pause_that_it_asks_for(int status, long asked, int seconds) {
-    failure = ChannelFailure.ofHttp(status, Duration.ofSeconds(asked), "later");
+    failure = NotificationException.ofHttp(status, Duration.ofSeconds(asked), "later");
     add("freezer");
     pass(seconds);
     assertThat(attempts).hasSize(1);
@@ -171,10 +171,10 @@ class NotificationQueueTest {
     List<IOException> faults =
         List.of(
             new IOException("nothing is listening there"),
-            ChannelFailure.ofHttp(429, Duration.ofMinutes(5), "too many"),
-            ChannelFailure.ofHttp(502, Duration.ZERO, "bad gateway"),
-            ChannelFailure.ofSmtp(451, false, "greylisted"),
-            ChannelFailure.ofSmtp(535, true, "not accepted"));
+            NotificationException.ofHttp(429, Duration.ofMinutes(5), "too many"),
+            NotificationException.ofHttp(502, Duration.ZERO, "bad gateway"),
+            NotificationException.ofSmtp(451, false, "greylisted"),
+            NotificationException.ofSmtp(535, true, "not accepted"));
     List<String> good = new ArrayList<>();
 
     for (int minute = 0; minute < 7 * 24 * 60; minute++) {
@@ -212,7 +212,7 @@ class NotificationQueueTest {
               return new Notification.Partial("451", List.of(), List.of("a"));
             },
             Runnable::run);
-    failure = ChannelFailure.ofSmtp(451, false, "greylisted");
+    failure = NotificationException.ofSmtp(451, false, "greylisted");
     add("first");
     pass(5);
     add("second");
@@ -230,7 +230,7 @@ class NotificationQueueTest {
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
   void a_service_that_may_ban_is_asked_seldom(int status) {
-    failure = ChannelFailure.ofHttp(status, Duration.ZERO, "forbidden");
+    failure = NotificationException.ofHttp(status, Duration.ZERO, "forbidden");
     IntStream.range(0, 12).forEach(i -> add("alarm " + i));
 
     pass(3_600);

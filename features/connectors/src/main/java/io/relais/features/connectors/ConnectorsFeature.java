@@ -40,7 +40,7 @@ public final class ConnectorsFeature implements Feature, EntryTester {
     context.on(Stage.OPENING, this::open);
     context.on(Stage.DRAINING, connectors::close);
     context.routes(
-        new ConnectorCalls(
+        new ConnectorEndpoints(
                 connectors,
                 context.broker().store(),
                 context.running(),

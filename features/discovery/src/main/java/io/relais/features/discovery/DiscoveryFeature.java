@@ -3,7 +3,7 @@ package io.relais.features.discovery;
 import io.relais.broker.Administration;
 import io.relais.broker.control.BrokerAnswers;
 import io.relais.features.alarms.AlarmsFeature;
-import io.relais.features.telemetry.RuleChangeCalls;
+import io.relais.features.telemetry.RuleChangeEndpoints;
 import io.relais.features.telemetry.TelemetryFeature;
 import io.relais.node.FeatureFactory;
 import io.relais.node.context.FeatureContext;
@@ -71,7 +71,7 @@ public final class DiscoveryFeature implements Feature {
         new DeviceHistory(destinations, new NodeRecorder(broker, telemetry.ruleChanges()));
     var ownership = new DeviceOwnership(destinations, alarms);
     context.routes(
-        new DiscoveryCalls(
+        new DiscoveryEndpoints(
                 new DiscoveredDevices(views, history, context.clock()),
                 views,
                 ownership,
@@ -114,7 +114,7 @@ public final class DiscoveryFeature implements Feature {
     discovery.saveLastValues();
   }
 
-  private record NodeRecorder(Administration broker, RuleChangeCalls rules)
+  private record NodeRecorder(Administration broker, RuleChangeEndpoints rules)
       implements DeviceHistory.Recorder {
     @Override
     public void put(

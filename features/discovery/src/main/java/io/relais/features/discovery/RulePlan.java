@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.relais.api.RuleDefinition.Field;
-import io.relais.features.telemetry.RuleChangeCalls;
+import io.relais.features.telemetry.RuleChangeEndpoints;
 import io.relais.telemetry.rule.NamedFilter;
 import io.relais.telemetry.rule.Rule;
 import java.util.ArrayList;
@@ -113,7 +113,7 @@ final class RulePlan {
             || rule.schema() != null
             || rule.timeField() != null
             || !isPlain(rule.filter().replace(NamedFilter.FIELD_LEVELS, ""));
-    List<Field> before = RuleChangeCalls.fieldsOf(rule);
+    List<Field> before = RuleChangeEndpoints.fieldsOf(rule);
     Map<String, Entity> successors = successors(rule, before);
     List<Field> fields = new ArrayList<>();
     Set<String> names = new HashSet<>();

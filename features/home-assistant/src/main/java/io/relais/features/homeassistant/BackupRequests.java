@@ -4,7 +4,7 @@ import io.relais.node.store.Backups;
 import io.relais.runtime.Worker;
 import io.relais.runtime.problem.ApiException;
 import io.relais.storage.PrivateFiles;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ record BackupRequests(Path data, Backups backups) implements Worker.Task {
           Files.deleteIfExists(unfinished);
           Files.delete(request);
         }
-      } catch (IOException | ApiException | StoreFailure e) {
+      } catch (IOException | ApiException | StoreException e) {
         LOG.error("Cannot write the backup for Home Assistant: {}", e.getMessage());
       }
     }

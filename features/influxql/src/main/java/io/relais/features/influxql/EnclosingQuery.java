@@ -11,7 +11,7 @@ import io.relais.features.influxql.Statement.Field;
 import io.relais.features.influxql.Statement.GroupBy;
 import io.relais.features.influxql.Statement.Select;
 import io.relais.telemetry.history.PointFilter.Operator;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
   /// @throws ArithmeticException if the time range cannot be extended
   Select complete(Select subquery) {
     if (subquery.isDescending() && !statement.isDescending()) {
-      throw new QueryFailure(
+      throw new QueryException(
           "subqueries must be ordered in the same direction as the query itself");
     }
     long interval = statement.groupBy().intervalNanos();

@@ -6,7 +6,7 @@ import io.relais.features.influxql.Expression.DurationLiteral;
 import io.relais.features.influxql.Expression.Literal;
 import io.relais.features.influxql.Expression.Reference;
 import io.relais.telemetry.history.Aggregate;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.ValueType;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,11 +59,11 @@ record FieldFunction(
     if (!call.arguments().isEmpty() && call.arguments().getFirst() instanceof Call inner) {
       FieldFunction input = of(inner, intervalNanos);
       if (input.returnsSeveralRows()) {
-        throw new QueryFailure(
+        throw new QueryException(
             inner.name() + "() cannot be inside a transformation; use a subquery");
       }
       if (intervalNanos == 0) {
-        throw new QueryFailure(call.name() + " aggregate requires a GROUP BY interval");
+        throw new QueryException(call.name() + " aggregate requires a GROUP BY interval");
       }
       return new FieldFunction(
           input.field,
@@ -72,7 +72,7 @@ record FieldFunction(
           List.of());
     }
     if (intervalNanos > 0) {
-      throw new QueryFailure("aggregate function required inside the call to " + call.name());
+      throw new QueryException("aggregate function required inside the call to " + call.name());
     }
     return new FieldFunction(field(call), null, List.of(transformation), List.of());
   }
@@ -84,14 +84,14 @@ record FieldFunction(
         || !(arguments.getLast() instanceof Literal(Long count))
         || count < 1
         || count > Integer.MAX_VALUE) {
-      throw new QueryFailure(
+      throw new QueryException(
           "the last argument of %1$s() must be a positive integer, as in %1$s(power, 3)"
               .formatted(call.name()));
     }
     List<Reference> tags = new ArrayList<>();
     for (Expression argument : arguments.subList(1, arguments.size() - 1)) {
       if (!(argument instanceof Reference tag)) {
-        throw new QueryFailure(
+        throw new QueryException(
             "only tags can stand between the field and the number in " + call.name() + "()");
       }
       tags.add(tag);
@@ -111,7 +111,7 @@ record FieldFunction(
       // So that last(a) and last(a::field) are the same function.
       return field.cast() == Cast.NONE ? new Reference(field.name(), Cast.FIELD) : field;
     }
-    throw new QueryFailure(
+    throw new QueryException(
         "expected field argument in " + call.name() + "(); compute other values in a subquery");
   }
 
@@ -129,7 +129,7 @@ record FieldFunction(
         && percent.doubleValue() <= 100) {
       return percent.doubleValue();
     }
-    throw new QueryFailure("the second argument of percentile() must be a number from 0 to 100");
+    throw new QueryException("the second argument of percentile() must be a number from 0 to 100");
   }
 
   private static long integralUnit(@Nullable Expression argument) {
@@ -138,13 +138,14 @@ record FieldFunction(
     } else if (argument instanceof DurationLiteral(long nanos) && nanos > 0) {
       return nanos;
     }
-    throw new QueryFailure("the second argument of integral() must be a positive duration like 1h");
+    throw new QueryException(
+        "the second argument of integral() must be a positive duration like 1h");
   }
 
   private static Transformation transformation(Call call, long intervalNanos) {
     Transformation.Kind kind = Transformation.Kind.named(call.name());
     if (kind == null) {
-      throw new QueryFailure(
+      throw new QueryException(
           MathFunction.named(call.name()) == null
               ? call.name() + "() is not supported in SELECT"
               : call.name() + "() cannot be inside a transformation; use a subquery");
@@ -159,7 +160,7 @@ record FieldFunction(
       return new Transformation(
           kind, intervalNanos > 0 ? intervalNanos : TimeUnit.SECONDS.toNanos(1));
     }
-    throw new QueryFailure(
+    throw new QueryException(
         "the second argument of %s() must be %s"
             .formatted(
                 call.name(),
@@ -169,7 +170,7 @@ record FieldFunction(
   private static @Nullable Expression secondArgument(Call call, boolean isAllowed) {
     int expected = isAllowed ? 2 : 1;
     if (call.arguments().size() > expected) {
-      throw new QueryFailure(
+      throw new QueryException(
           "invalid number of arguments for %s, expected %s, got %s"
               .formatted(call.name(), expected, call.arguments().size()));
     }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.relais.features.influxql.Expression.Reference;
 import io.relais.telemetry.history.Aggregate;
 import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Scan;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.Snapshot;
@@ -202,7 +202,7 @@ final class InputReader {
   private void selectForEachTagValue(
       FieldFunction function, long[] starts, List<Column> fields, Snapshot.PointConsumer consumer) {
     if (function.tags().stream().anyMatch(schema::isField)) {
-      throw new QueryFailure(
+      throw new QueryException(
           "only tags can stand between the field and the number in top() and bottom()");
     }
     List<List<Series>> parts = new ArrayList<>();
@@ -320,9 +320,9 @@ final class InputReader {
     return rows;
   }
 
-  private QueryFailure splitSummaries() {
+  private QueryException splitSummaries() {
     long quarters = Math.ceilDiv(statement.groupBy().intervalNanos(), TimeUnit.MINUTES.toNanos(15));
-    return new QueryFailure(
+    return new QueryException(
         "in this time range, \"%s\" has only 15-minute summaries, so sum(), count() and transformations need buckets that start at multiples of 15 minutes; group by time(%sm) without an offset, or start the time range later"
             .formatted(table.measurement().name(), 15 * quarters));
   }

@@ -2,7 +2,7 @@ package io.relais.features.influxql;
 
 import io.relais.features.influxql.Expression.DurationLiteral;
 import io.relais.features.influxql.Expression.Literal;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -180,7 +180,7 @@ final class Lexer {
 
   // ---- errors
 
-  QueryFailure unexpected(String expected) {
+  QueryException unexpected(String expected) {
     String found =
         isAtEnd()
             ? "EOF"
@@ -189,12 +189,12 @@ final class Lexer {
     return error("found " + found + hint + ", expected " + expected, position);
   }
 
-  QueryFailure unsupported(String construct) {
-    return new QueryFailure(construct + " is not supported (" + location(position) + ")");
+  QueryException unsupported(String construct) {
+    return new QueryException(construct + " is not supported (" + location(position) + ")");
   }
 
-  QueryFailure error(String message, int at) {
-    return new QueryFailure(message + " at " + location(at));
+  QueryException error(String message, int at) {
+    return new QueryException(message + " at " + location(at));
   }
 
   private String location(int at) {

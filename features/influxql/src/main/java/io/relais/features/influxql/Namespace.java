@@ -2,7 +2,7 @@ package io.relais.features.influxql;
 
 import static java.util.stream.Collectors.joining;
 
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.Rule;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,7 +23,7 @@ record Namespace(String database, String retentionPolicy) {
   /// @param databases the names of all but the default database
   void requireExists(List<String> databases) {
     if (isDatabase() && !databases.contains(database)) {
-      throw new QueryFailure(
+      throw new QueryException(
           "database not found: "
               + database
               + "; use "
@@ -35,7 +35,7 @@ record Namespace(String database, String retentionPolicy) {
 
   void requireRetentionPolicy() {
     if (!retentionPolicy.isEmpty() && !retentionPolicy.equals(RETENTION_POLICY)) {
-      throw new QueryFailure(
+      throw new QueryException(
           "retention policy not found: " + retentionPolicy + "; use " + RETENTION_POLICY);
     }
   }

@@ -4,7 +4,7 @@ import io.relais.features.influxql.Expression.Binary;
 import io.relais.features.influxql.Expression.Call;
 import io.relais.features.influxql.Expression.Literal;
 import io.relais.features.influxql.Expression.Reference;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.ValueType;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,18 +36,18 @@ final class Projection {
       return;
     }
     if (functions.isEmpty() && references.isEmpty()) {
-      throw new QueryFailure(
+      throw new QueryException(
           "the statement selects only constants; put the names of fields in double quotes");
     }
     if (functions.isEmpty() && statement.groupBy().hasInterval()) {
-      throw new QueryFailure("GROUP BY requires at least one aggregate function");
+      throw new QueryException("GROUP BY requires at least one aggregate function");
     }
     if (functions.size() > 1 && functions.stream().anyMatch(FieldFunction::returnsSeveralRows)) {
-      throw new QueryFailure(
+      throw new QueryException(
           "distinct(), top() and bottom() cannot be combined with other functions");
     }
     if (!functions.isEmpty() && !references.isEmpty() && !hasSingleSelector()) {
-      throw new QueryFailure("mixing aggregate and non-aggregate queries is not supported");
+      throw new QueryException("mixing aggregate and non-aggregate queries is not supported");
     }
   }
 
@@ -105,13 +105,13 @@ final class Projection {
               ? Arithmetic.apply(a, binary.operator(), b)
               : null;
     }
-    throw new QueryFailure(
+    throw new QueryException(
         "SELECT supports only fields, tags, functions, and arithmetic on numbers; put names in double quotes, and comparisons in WHERE");
   }
 
   private Formula compileMath(MathFunction function, List<Expression> arguments) {
     if (arguments.size() != function.arguments()) {
-      throw new QueryFailure(
+      throw new QueryException(
           "invalid number of arguments for %s, expected %s, got %s"
               .formatted(function.functionName(), function.arguments(), arguments.size()));
     }
@@ -126,7 +126,7 @@ final class Projection {
   private static void requireNumber(
       boolean isRequired, @Nullable ValueType type, Reference field, String user) {
     if (isRequired && type == ValueType.STRING) {
-      throw new QueryFailure(
+      throw new QueryException(
           "%s needs numbers, but \"%s\" has strings".formatted(user, field.name()));
     }
   }

@@ -6,7 +6,7 @@ import io.relais.rest.Caller;
 import io.relais.runtime.problem.ApiException;
 import io.relais.spi.Units;
 import io.relais.telemetry.history.History;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.history.ValueBudget;
 import java.io.IOException;
@@ -117,7 +117,7 @@ final class QueryEndpoint implements InfluxEndpoint {
         writer.writeResult(
             run(statement, nowNanos, creation),
             statement instanceof Statement.Select select ? select.zone() : ZoneOffset.UTC);
-      } catch (QueryFailure e) {
+      } catch (QueryException e) {
         writer.writeError(String.valueOf(e.getMessage()));
         hasFailed = true;
       } catch (IOException e) {
@@ -137,7 +137,7 @@ final class QueryEndpoint implements InfluxEndpoint {
           query,
           new Namespace(parameters.getOrDefault("db", ""), parameters.getOrDefault("rp", "")),
           Json.MAPPER.readTree(parameters.getOrDefault("params", "")));
-    } catch (QueryFailure e) {
+    } catch (QueryException e) {
       throw ApiException.badRequest("error parsing query: " + e.getMessage());
     } catch (JacksonException e) {
       throw ApiException.badRequest("\"params\" is not valid JSON: " + e.getOriginalMessage());

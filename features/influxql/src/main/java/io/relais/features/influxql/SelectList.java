@@ -9,7 +9,7 @@ import io.relais.features.influxql.Expression.Reference;
 import io.relais.features.influxql.Expression.Regex;
 import io.relais.features.influxql.Expression.Wildcard;
 import io.relais.features.influxql.Statement.Field;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,12 +47,12 @@ final class SelectList {
               : schema.tagKeys.stream().filter(key -> schema.matches(filter, key)).toList());
     }
     if (statement.fields().stream().allMatch(field -> field.expression().isTime())) {
-      throw new QueryFailure("at least 1 non-time field must be queried");
+      throw new QueryException("at least 1 non-time field must be queried");
     }
     for (Field field : statement.fields()) {
       expand(field);
       if (columns.size() + groupKeys.size() > COLUMNS_MAX) {
-        throw new QueryFailure(
+        throw new QueryException(
             "the statement exceeds the limit of " + COLUMNS_MAX + " columns; select fewer fields");
       }
     }

@@ -10,7 +10,7 @@ import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.PointFilter;
 import io.relais.telemetry.history.PointFilter.Operand;
 import io.relais.telemetry.history.PointFilter.Operator;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.history.ValueBudget;
@@ -71,7 +71,7 @@ final class SeriesSelector {
           ? compareTags(binary)
           : compareFields(binary);
     }
-    throw new QueryFailure("invalid condition; write a comparison like \"room\" = 'kitchen'");
+    throw new QueryException("invalid condition; write a comparison like \"room\" = 'kitchen'");
   }
 
   private Match allOf(List<Expression> conditions) {
@@ -171,7 +171,7 @@ final class SeriesSelector {
       return Collections.nCopies(allSeries.size(), string);
     }
     if (operand != null && isString(operand)) {
-      throw new QueryFailure(
+      throw new QueryException(
           "comparing a tag with a field is not supported; put strings in single quotes");
     }
     return null;
@@ -210,7 +210,7 @@ final class SeriesSelector {
     if (expression instanceof Literal(Object value)) {
       return new PointFilter.Constant(value);
     } else if (expression.isTime()) {
-      throw new QueryFailure("arithmetic on time is not supported; write time > now() - 1h");
+      throw new QueryException("arithmetic on time is not supported; write time > now() - 1h");
     } else if (expression instanceof Reference reference) {
       Column column = schema.column(table, reference);
       return column == null ? null : new PointFilter.Field(column);
@@ -221,9 +221,10 @@ final class SeriesSelector {
           ? null
           : new PointFilter.Arithmetic(left, binary.operator(), right);
     } else if (expression instanceof Call call) {
-      throw new QueryFailure(call.name() + "() is not supported in a condition on tags or fields");
+      throw new QueryException(
+          call.name() + "() is not supported in a condition on tags or fields");
     }
-    throw new QueryFailure(
+    throw new QueryException(
         "invalid condition; compare with a number or a string, or use =~ with a regular expression");
   }
 

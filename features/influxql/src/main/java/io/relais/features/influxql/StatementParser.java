@@ -8,7 +8,7 @@ import io.relais.features.influxql.Statement.Page;
 import io.relais.features.influxql.Statement.Source;
 import io.relais.features.influxql.Statement.Subject;
 import io.relais.spi.Units;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -44,10 +44,10 @@ final class StatementParser {
   }
 
   /// @param parameters the values for placeholders like `$name`
-  /// @throws QueryFailure with the line and the column of the problem
+  /// @throws QueryException with the line and the column of the problem
   static List<Statement> parse(String query, Namespace defaults, JsonNode parameters) {
     if (query.length() > CHARS_MAX) {
-      throw new QueryFailure(
+      throw new QueryException(
           "the query has " + query.length() + " characters, and the limit is " + CHARS_MAX);
     }
     return new StatementParser(query, defaults, parameters).statements();

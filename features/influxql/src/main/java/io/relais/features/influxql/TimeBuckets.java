@@ -1,6 +1,6 @@
 package io.relais.features.influxql;
 
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -20,7 +20,7 @@ record TimeBuckets(long intervalNanos, long offsetNanos, ZoneId zone) {
   long[] starts(long fromNanos, long toNanos) {
     long count = Long.divideUnsigned(toNanos - fromNanos, intervalNanos);
     if (count < 0 || count >= BUCKETS_MAX) {
-      throw new QueryFailure(
+      throw new QueryException(
           "GROUP BY time() makes %s buckets, and the limit is %s; choose a longer interval or a shorter time range"
               .formatted(Long.toUnsignedString(count + 1), BUCKETS_MAX));
     }

@@ -5,7 +5,7 @@ import io.relais.features.influxql.Expression.Call;
 import io.relais.features.influxql.Expression.DurationLiteral;
 import io.relais.features.influxql.Expression.Literal;
 import io.relais.telemetry.history.PointFilter.Operator;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,20 +70,20 @@ record TimeLiterals(long nowNanos, ZoneId zone) {
           ? Instant.from(parsed)
           : LocalDateTime.from(parsed).atZone(zone).toInstant();
     } catch (DateTimeException e) {
-      throw new QueryFailure(
+      throw new QueryException(
           "'"
               + time
               + "' is not a valid time; write it like '2027-01-31T12:00:00Z' or '2027-01-31'");
     }
   }
 
-  private static QueryFailure invalidTime() {
-    return new QueryFailure(
+  private static QueryException invalidTime() {
+    return new QueryException(
         "invalid time; write it like now() - 1h, 1801396800000ms, or '2027-01-31T12:00:00Z' in single quotes");
   }
 
-  static QueryFailure outOfRange() {
-    return new QueryFailure("a time is out of range; times must be in the years 1678 to 2261");
+  static QueryException outOfRange() {
+    return new QueryException("a time is out of range; times must be in the years 1678 to 2261");
   }
 
   static long nanos(Instant time) {

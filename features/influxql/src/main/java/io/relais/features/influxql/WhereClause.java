@@ -3,7 +3,7 @@ package io.relais.features.influxql;
 import io.relais.features.influxql.Expression.Binary;
 import io.relais.features.influxql.Expression.Junction;
 import io.relais.telemetry.history.PointFilter.Operator;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ record WhereClause(long fromNanos, long toNanos, @Nullable Expression rest) {
             .distinct()
             .count();
     if (!junction.isAnd() && ranges > 1) {
-      throw new QueryFailure(
+      throw new QueryException(
           "OR between time ranges is not supported; send one statement per range");
     }
     List<Expression> rest = parts.stream().flatMap(part -> Stream.ofNullable(part.rest)).toList();
@@ -58,7 +58,7 @@ record WhereClause(long fromNanos, long toNanos, @Nullable Expression rest) {
       case GREATER_OR_EQUAL -> bound(nanos, isTimeLeft, 0);
       case LESS -> bound(nanos, !isTimeLeft, 1);
       case LESS_OR_EQUAL -> bound(nanos, !isTimeLeft, 0);
-      default -> throw new QueryFailure("time can be compared only with =, <, <=, > and >=");
+      default -> throw new QueryException("time can be compared only with =, <, <=, > and >=");
     };
   }
 

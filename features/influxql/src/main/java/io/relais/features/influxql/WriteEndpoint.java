@@ -2,7 +2,7 @@ package io.relais.features.influxql;
 
 import io.relais.features.telemetry.Databases;
 import io.relais.runtime.problem.ApiException;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -64,7 +64,7 @@ record WriteEndpoint(Databases databases, boolean isVersion2) implements InfluxE
     }
     try {
       target.requireRetentionPolicy();
-    } catch (QueryFailure e) {
+    } catch (QueryException e) {
       throw ApiException.badRequest(String.valueOf(e.getMessage()));
     }
     return target.database();

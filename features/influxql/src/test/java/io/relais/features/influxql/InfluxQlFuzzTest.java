@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.protocol.FuzzTarget;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.util.List;
 
 class InfluxQlFuzzTest implements FuzzTarget {
@@ -32,7 +32,7 @@ class InfluxQlFuzzTest implements FuzzTarget {
           var _ = WhereClause.of(select.condition(), new TimeLiterals(0, select.zone()));
         }
       }
-    } catch (QueryFailure e) {
+    } catch (QueryException e) {
       assertThat(e.getMessage()).isNotBlank();
     }
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.Json;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ class StatementParserTest {
 
   private static void assertRefused(String query, String message) {
     assertThatThrownBy(() -> parse(query))
-        .isInstanceOf(QueryFailure.class)
+        .isInstanceOf(QueryException.class)
         .hasMessageContaining(message);
   }
 

@@ -56,7 +56,7 @@ final class BoardCurves {
   private final Map<Board, Long> lastReadNanos = new ConcurrentHashMap<>();
   private final Semaphore turns = new Semaphore(2, true);
 
-  /// @param flush see [HistoryCalls#flushForBoard]
+  /// @param flush see [HistoryEndpoints#flushForBoard]
   BoardCurves(
       Function<Query, Curves> history, BiConsumer<Set<String>, Boolean> flush, Clock clock) {
     this.history = history;

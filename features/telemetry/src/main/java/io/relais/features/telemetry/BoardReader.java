@@ -150,6 +150,6 @@ final class BoardReader {
   }
 
   static TagFilter tagsOf(Board.Tile tile) {
-    return HistoryCalls.tags(requireNonNullElse(tile.tags(), List.of()));
+    return HistoryEndpoints.tags(requireNonNullElse(tile.tags(), List.of()));
   }
 }

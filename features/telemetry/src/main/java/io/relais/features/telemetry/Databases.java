@@ -22,7 +22,7 @@ public interface Databases {
 
   /// Adds a database, unless it exists. It never changes a rule.
   ///
-  /// @throws QueryFailure if the name is invalid or in use
+  /// @throws QueryException if the name is invalid or in use
   void create(Call call, String name, Duration retention) throws InterruptedException;
 
   /// Returns when the accepted lines are stored durably.

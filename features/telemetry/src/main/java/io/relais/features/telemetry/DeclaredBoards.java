@@ -41,7 +41,7 @@ record DeclaredBoards(
   }
 
   private boolean isStart(String name) {
-    return name.equals(choices.get(BoardCalls.START));
+    return name.equals(choices.get(BoardEndpoints.START));
   }
 
   @Override
@@ -73,13 +73,13 @@ record DeclaredBoards(
         changes.add(() -> linkHashes.change(name, null));
       }
     }
-    Declarable.requireAtMost(BoardCalls.BOARDS_MAX, boards.ids(), wanted.keySet(), removed);
+    Declarable.requireAtMost(BoardEndpoints.BOARDS_MAX, boards.ids(), wanted.keySet(), removed);
     new FieldCheck()
         .require(starts.size() < 2, "", "can have only one start board, but has " + starts)
         .throwIfAny();
     String start = starts.stream().findFirst().orElse(null);
     if (start == null ? noStarts.stream().anyMatch(this::isStart) : !isStart(start)) {
-      changes.add(() -> choices.change(BoardCalls.START, start));
+      changes.add(() -> choices.change(BoardEndpoints.START, start));
     }
   }
 }

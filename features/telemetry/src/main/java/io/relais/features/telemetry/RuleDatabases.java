@@ -11,7 +11,7 @@ import io.relais.runtime.problem.ApiException;
 import io.relais.spi.Units;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// The data rules that are databases.
-record RuleDatabases(Telemetry telemetry, Store store, RuleChangeCalls rules, ApiParts api)
+record RuleDatabases(Telemetry telemetry, Store store, RuleChangeEndpoints rules, ApiParts api)
     implements Databases {
   @Override
   public List<String> names() {
@@ -67,7 +67,7 @@ record RuleDatabases(Telemetry telemetry, Store store, RuleChangeCalls rules, Ap
   private void requireUnused(String name) {
     for (Rule rule : telemetry.settings().rules()) {
       if (rule.name().equalsIgnoreCase(name)) {
-        throw new QueryFailure(
+        throw new QueryException(
             "the name is in use by the %s '%s'; choose another name"
                 .formatted(rule.isDatabase() ? "database" : "data rule", rule.name()));
       }
@@ -77,7 +77,7 @@ record RuleDatabases(Telemetry telemetry, Store store, RuleChangeCalls rules, Ap
         if (stored.name().equalsIgnoreCase(name)
             && stored.columns(Column.Kind.TAG).stream()
                 .noneMatch(tag -> tag.name().equals(Rule.MEASUREMENT_TAG))) {
-          throw new QueryFailure(
+          throw new QueryException(
               "the history still has the points of a deleted data rule '%s'; delete them, or choose another name"
                   .formatted(stored.name()));
         }

@@ -50,9 +50,9 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   private final Store store;
   private final AlarmsFeature alarms;
   private final Telemetry telemetry;
-  private final RuleChangeCalls ruleChanges;
-  private final HistoryCalls history;
-  private final BoardCalls boards;
+  private final RuleChangeEndpoints ruleChanges;
+  private final HistoryEndpoints history;
+  private final BoardEndpoints boards;
   private final DeviceRuleStore deviceRules;
   private final EndedAlarms endedAlarms;
   private volatile Function<@Nullable Caller, TileDevices> tileDevices = unused -> unused2 -> null;
@@ -85,9 +85,9 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
         throw e;
       }
     }
-    history = new HistoryCalls(telemetry, context.clock());
+    history = new HistoryEndpoints(telemetry, context.clock());
     boards =
-        new BoardCalls(
+        new BoardEndpoints(
             context.broker(),
             history,
             alarms::watches,
@@ -95,7 +95,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
             context.api().audit(),
             context.clock());
     ruleChanges =
-        new RuleChangeCalls(
+        new RuleChangeEndpoints(
             context.broker(),
             context.running(),
             context.api(),
@@ -117,11 +117,11 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     AuditLog audit = context.api().audit();
     Clock clock = context.clock();
 
-    new TelemetryCalls(telemetry, store, context.running(), audit, clock).addTo(operations);
+    new TelemetryEndpoints(telemetry, store, context.running(), audit, clock).addTo(operations);
     history.addTo(operations);
     boards.addTo(operations);
-    new HistoryDeletionCalls(telemetry, store, audit, clock).addTo(operations);
-    new HistoryImportCalls(telemetry, store, audit).addTo(operations);
+    new HistoryDeletionEndpoints(telemetry, store, audit, clock).addTo(operations);
+    new HistoryImportEndpoints(telemetry, store, audit).addTo(operations);
     ruleChanges.addTo(operations);
   }
 
@@ -156,7 +156,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     tileDevices = devices;
   }
 
-  public RuleChangeCalls ruleChanges() {
+  public RuleChangeEndpoints ruleChanges() {
     return ruleChanges;
   }
 

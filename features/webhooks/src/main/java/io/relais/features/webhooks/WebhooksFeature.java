@@ -47,7 +47,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
     reconfigure(context.configuration()).run();
     context.on(Stage.STOPPED, webhooks::close);
     context.routes(
-        new WebhookCalls(webhooks, context.documents().node(), context.api().audit(), clock)
+        new WebhookEndpoints(webhooks, context.documents().node(), context.api().audit(), clock)
             ::addTo);
     context.alarms(List.of(FAILING), this::troubles);
     context.metrics(this::measure);

@@ -86,11 +86,11 @@ final class MqttLink implements Link, AutoCloseable {
   }
 
   /// Only the QoS and the packet ID of this PUBLISH are valid.
-  private static final class InvalidMessage extends IOException {
+  private static final class InvalidMessageException extends IOException {
     final int qos;
     final int packetId;
 
-    InvalidMessage(int qos, int packetId, String why) {
+    InvalidMessageException(int qos, int packetId, String why) {
       super(why);
       this.qos = qos;
       this.packetId = packetId;
@@ -189,7 +189,7 @@ final class MqttLink implements Link, AutoCloseable {
               while (failure == null || hasHungUp) { // answers can still be unread
                 try {
                   pass(read(), receiver);
-                } catch (InvalidMessage e) {
+                } catch (InvalidMessageException e) {
                   receiver.onInvalid(e.qos, e.packetId, String.valueOf(e.getMessage()));
                 }
               }
@@ -261,7 +261,7 @@ final class MqttLink implements Link, AutoCloseable {
     }
   }
 
-  private Packet decode(byte[] bytes, int body) throws MalformedPacket, InvalidMessage {
+  private Packet decode(byte[] bytes, int body) throws MalformedPacket, InvalidMessageException {
     int type = bytes[0] >> 4 & 15;
     if (type == PacketType.CONNACK.number()
         && bytes.length >= body + 2
@@ -287,7 +287,8 @@ final class MqttLink implements Link, AutoCloseable {
       if (type != PacketType.PUBLISH.number() || qos == 3 || qos > 0 && packetId == 0) {
         throw e;
       }
-      throw new InvalidMessage(qos, packetId, name + " sent an invalid message: " + e.getMessage());
+      throw new InvalidMessageException(
+          qos, packetId, name + " sent an invalid message: " + e.getMessage());
     }
   }
 

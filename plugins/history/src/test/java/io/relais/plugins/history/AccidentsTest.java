@@ -15,7 +15,7 @@ import io.relais.plugins.history.file.HistoryCheck;
 import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.Damage;
 import io.relais.telemetry.history.PendingDeletion;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -232,7 +232,7 @@ class AccidentsTest {
         .containsExactly("history.duckdb, table points_1");
     meter.start();
     assertThatThrownBy(() -> meter.number("SELECT 'Corrupt'::INT"))
-        .isInstanceOf(QueryFailure.class);
+        .isInstanceOf(QueryException.class);
     assertThat(meter.history.damages()).isEmpty();
     assertThatThrownBy(() -> meter.number("SELECT sum(kwh) FROM meter"))
         .isInstanceOf(IOException.class);

@@ -12,7 +12,7 @@ import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.ExportFormat;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.Query;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Rows;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.TagFilter;
@@ -350,9 +350,9 @@ class HistoryTest {
                 .mapToObj(i -> ", a%d + a%d AS a%d".formatted(i, i, i + 1))
                 .collect(Collectors.joining("", "SELECT 1 AS a0", "")),
             "SELECT " + "(".repeat(9_000))) {
-      assertThatThrownBy(() -> sql(sql), "%s", sql).isInstanceOf(QueryFailure.class);
+      assertThatThrownBy(() -> sql(sql), "%s", sql).isInstanceOf(QueryException.class);
       assertThatThrownBy(() -> history.queries().export(sql, ExportFormat.CSV), "%s", sql)
-          .isInstanceOf(QueryFailure.class);
+          .isInstanceOf(QueryException.class);
     }
 
     assertThat(sql("SELECT count(*) FROM plant, range(3)")).isEqualTo("[[3]]");

@@ -2,7 +2,7 @@ package io.relais.plugins.payloads;
 
 import static java.util.Objects.requireNonNull;
 
-import io.relais.formats.protobuf.InvalidProtobuf;
+import io.relais.formats.protobuf.InvalidProtobufException;
 import io.relais.formats.protobuf.ProtoReader;
 import io.relais.plugins.payloads.ProtoFile.Count;
 import io.relais.plugins.payloads.ProtoFile.Field;
@@ -36,7 +36,7 @@ final class ProtobufParser implements Libraries.Parser {
     try {
       requireKnownField(new ProtoReader(payload));
       return message(root, new ProtoReader(payload), new Trees.Budget());
-    } catch (InvalidProtobuf | DateTimeException | ArithmeticException e) {
+    } catch (InvalidProtobufException | DateTimeException | ArithmeticException e) {
       throw new Unreadable(
           Reason.INVALID_PAYLOAD,
           "The payload cannot be read as the Protobuf message "
@@ -48,17 +48,17 @@ final class ProtobufParser implements Libraries.Parser {
   }
 
   /// Another kind of message would otherwise read as one in which everything is 0.
-  private void requireKnownField(ProtoReader from) throws InvalidProtobuf {
+  private void requireKnownField(ProtoReader from) throws InvalidProtobufException {
     while (from.hasNext() && !requireNonNull(file.fields(root)).containsKey(from.next())) {
       from.skip();
       if (!from.hasNext()) {
-        throw new InvalidProtobuf("it contains none of that message's fields");
+        throw new InvalidProtobufException("it contains none of that message's fields");
       }
     }
   }
 
   private Map<String, Object> message(String type, ProtoReader from, Trees.Budget budget)
-      throws InvalidProtobuf, Unreadable {
+      throws InvalidProtobufException, Unreadable {
     Map<Integer, Field> fields = requireNonNull(file.fields(type));
     Map<Field, List<Object>> found = new HashMap<>();
     while (from.hasNext()) {
@@ -97,7 +97,7 @@ final class ProtobufParser implements Libraries.Parser {
   }
 
   private void read(Field field, ProtoReader from, Trees.Budget budget, List<Object> into)
-      throws InvalidProtobuf, Unreadable {
+      throws InvalidProtobufException, Unreadable {
     String type = field.type();
     int wire = wireType(type);
     if (wire == ProtoReader.SIZED) {

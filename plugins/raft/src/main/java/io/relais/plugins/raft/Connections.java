@@ -73,7 +73,7 @@ final class Connections implements RaftServerRpc {
 
   /// Starts gRPC if a member needs it. It then runs until the log closes.
   ///
-  /// @throws LogFailure if its port is in use
+  /// @throws LogException if its port is in use
   synchronized void serveOlderMembers() {
     if (grpc == null && !closed && !settings.links().older().isEmpty()) {
       grpc = GrpcServer.start(server, addressee, settings);

@@ -1,7 +1,7 @@
 package io.relais.plugins.raft;
 
 import io.relais.cluster.log.Consensus;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.peer.NodeTls;
 import java.io.Closeable;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class GrpcServer {
     try {
       grpc.start();
     } catch (IOException e) {
-      throw new LogFailure("The log cannot respond to members running version 1.0", e);
+      throw new LogException("The log cannot respond to members running version 1.0", e);
     }
     return grpc;
   }
@@ -71,7 +71,7 @@ final class GrpcServer {
       probe.setReuseAddress(true);
       probe.bind(new InetSocketAddress(bind.getHostString(), bind.getPort()));
     } catch (IOException e) {
-      throw new LogFailure(
+      throw new LogException(
           "Cannot listen on %s:%d for the cluster log: %s. While any member runs version 1.0, each node also needs the cluster.bind port plus 100"
               .formatted(bind.getHostString(), bind.getPort(), e.getMessage()),
           e);

@@ -1,7 +1,7 @@
 package io.relais.plugins.raft;
 
 import io.relais.cluster.log.Consensus.Expected;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 
 /// Checks the files of a closed log, and changes none. Ratis votes by its last entry, so a node
 /// that has lost confirmed entries could elect a leader that lacks them. A node that has lost the
-/// record of its votes could vote twice in a term. Each check throws a [LogFailure] if it finds
+/// record of its votes could vote twice in a term. Each check throws a [LogException] if it finds
 /// damage.
 ///
 /// Owner: the thread that starts the node.
@@ -134,7 +134,7 @@ final class LogInspection {
         .toList();
   }
 
-  private static LogFailure damage(String what) {
-    return new LogFailure("The cluster log is incomplete: " + what, null, true);
+  private static LogException damage(String what) {
+    return new LogException("The cluster log is incomplete: " + what, null, true);
   }
 }

@@ -2,7 +2,7 @@ package io.relais.plugins.raft;
 
 import io.relais.cluster.log.Consensus;
 import io.relais.cluster.log.Consensus.Settings;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.peer.Receipt;
 import io.relais.cluster.peer.Roster;
 import io.relais.storage.PrivateFiles;
@@ -75,7 +75,7 @@ public final class RaftLog implements Consensus.Log {
   ///
   /// @param failed called if the log cannot continue. The process must then end at once. After a
   ///   failed write, a running log would damage the record of its votes
-  /// @throws LogFailure if the log cannot be opened
+  /// @throws LogException if the log cannot be opened
   public RaftLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
     this.settings = settings;
     this.candidacy = new Candidacy(ratis);
@@ -107,29 +107,29 @@ public final class RaftLog implements Consensus.Log {
     }
     try {
       connections.serveOlderMembers();
-    } catch (LogFailure e) {
+    } catch (LogException e) {
       close();
       throw e;
     }
     watcher.start();
   }
 
-  private LogFailure failureToOpen(Exception failure) {
+  private LogException failureToOpen(Exception failure) {
     Optional<Throwable> damage =
         Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
             .filter(
                 cause ->
-                    cause instanceof LogFailure found && found.isDamage()
+                    cause instanceof LogException found && found.isDamage()
                         || cause instanceof ChecksumException)
             .findFirst();
     if (damage.isPresent()) {
-      return new LogFailure(
+      return new LogException(
           "The log in %s cannot be read (%s). If no other node has the data, see `relais cluster recover --help`"
               .formatted(settings.folder(), damage.get().getMessage()),
           failure,
           true);
     }
-    return new LogFailure(
+    return new LogException(
         failure instanceof IOException
             ? "The log in " + settings.folder() + " cannot be opened"
             : "The log in %s cannot be read (%s). Check the disk, and start the node again. If the error persists and the other nodes are healthy, move the data directory away, and this node will copy their data. Otherwise, see `relais cluster recover --help`"
@@ -144,7 +144,7 @@ public final class RaftLog implements Consensus.Log {
         candidacy.poll(division);
         disk.poll(division);
         connections.serveOlderMembers();
-      } catch (LogFailure e) { // the newer members may need this node
+      } catch (LogException e) { // the newer members may need this node
         if (!hasWarned) {
           LOG.error("{}. The node keeps trying", e.getMessage());
         }
@@ -412,10 +412,10 @@ public final class RaftLog implements Consensus.Log {
     try {
       reply = question.ask().join();
     } catch (IOException | RuntimeException e) {
-      throw new LogFailure(failure, e);
+      throw new LogException(failure, e);
     }
     if (!reply.isSuccess()) {
-      throw new LogFailure(failure, reply.getException());
+      throw new LogException(failure, reply.getException());
     }
   }
 

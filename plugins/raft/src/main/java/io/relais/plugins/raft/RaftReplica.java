@@ -3,7 +3,7 @@ package io.relais.plugins.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.cluster.log.Consensus.Expected;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.log.ReplicatedLog.Replica;
 import java.io.IOException;
@@ -93,7 +93,7 @@ final class RaftReplica extends BaseStateMachine {
           entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     } catch (RuntimeException | Error e) {
       // Ratis would write a line about it and go on with the next entry.
-      failed.accept(new LogFailure("An entry of the log could not be applied: " + e, e));
+      failed.accept(new LogException("An entry of the log could not be applied: " + e, e));
       return CompletableFuture.failedFuture(e);
     }
     updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
@@ -125,7 +125,8 @@ final class RaftReplica extends BaseStateMachine {
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
     Throwable root = RaftLog.rootCause(cause);
-    failed.accept(new LogFailure("The cluster log cannot be written: " + root.getMessage(), cause));
+    failed.accept(
+        new LogException("The cluster log cannot be written: " + root.getMessage(), cause));
   }
 
   // ---- checkpoints

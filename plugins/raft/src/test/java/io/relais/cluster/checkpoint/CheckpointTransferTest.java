@@ -152,7 +152,7 @@ class CheckpointTransferTest {
     }
 
     assertThatThrownBy(() -> receiver.download("n1", Position.NONE))
-        .isInstanceOf(CheckpointStorage.DamagedCopy.class);
+        .isInstanceOf(CheckpointStorage.DamagedCopyException.class);
 
     assertThat(received.download()).doesNotExist();
     await().atMost(Duration.ofSeconds(60)).until(() -> senderHealth.damage() != null);

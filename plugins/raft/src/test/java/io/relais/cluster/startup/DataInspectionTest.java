@@ -16,7 +16,7 @@ import io.relais.cluster.state.EntryApplier;
 import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.Documents;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import io.relais.storage.tools.StoreCheck;
 import java.io.IOException;
@@ -485,7 +485,7 @@ class DataInspectionTest {
     }
     try {
       return countDocuments(verdict) == DOCUMENTS ? letter(verdict) : 'X';
-    } catch (StoreFailure e) {
+    } catch (StoreException e) {
       assertThat(e.isDamage()).as(e.getMessage()).isTrue();
       return 's';
     }

@@ -13,7 +13,7 @@ import io.relais.plugins.rocksdb.RocksEngine;
 import io.relais.runtime.Clock;
 import io.relais.storage.DataDirectory;
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.io.IOException;
@@ -125,7 +125,7 @@ class NodeFilesTest {
 
     assertThatThrownBy(this::repairsAtStart)
         .isInstanceOfSatisfying(
-            StoreFailure.class, failure -> assertThat(failure.isDamage()).isTrue());
+            StoreException.class, failure -> assertThat(failure.isDamage()).isTrue());
   }
 
   private Path writeAheadLogIn(String folder) throws IOException {

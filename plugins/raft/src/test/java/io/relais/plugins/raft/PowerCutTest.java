@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.log.Consensus;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.log.ReplicatedLog.Replica;
 import io.relais.cluster.peer.Receipt;
@@ -171,7 +171,7 @@ class PowerCutTest {
 
     assertThatThrownBy(() -> open("n1"))
         .isInstanceOfSatisfying(
-            LogFailure.class, failure -> assertThat(failure.isDamage()).isTrue())
+            LogException.class, failure -> assertThat(failure.isDamage()).isTrue())
         .hasMessageContaining("entry " + index('d') + " at byte")
         .hasMessageContaining(newestFile().toString())
         .hasMessageContaining("relais cluster recover");
@@ -185,7 +185,7 @@ class PowerCutTest {
     Files.delete(newestFile());
 
     assertThatThrownBy(() -> open("n1"))
-        .isInstanceOf(LogFailure.class)
+        .isInstanceOf(LogException.class)
         .hasMessageContaining("the log ends at entry " + index('a'));
   }
 

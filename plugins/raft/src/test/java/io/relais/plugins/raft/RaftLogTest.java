@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.cluster.log.Consensus;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.cluster.log.ReplicatedLog.Replica;
 import io.relais.cluster.peer.Receipt;
@@ -722,7 +722,7 @@ class RaftLogTest {
               leading.setMembers(List.of(voters));
             }
             return leading != null;
-          } catch (LogFailure _) {
+          } catch (LogException _) {
             return false; // an election came between
           }
         });
@@ -745,7 +745,7 @@ class RaftLogTest {
       taken.bind(addresses.get("n4"));
 
       assertThatThrownBy(() -> open("n4", List.of()))
-          .isInstanceOf(LogFailure.class)
+          .isInstanceOf(LogException.class)
           .hasMessageContaining(":" + taken.getLocalPort() + " for the cluster log");
     }
   }

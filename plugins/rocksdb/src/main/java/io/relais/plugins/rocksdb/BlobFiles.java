@@ -1,6 +1,6 @@
 package io.relais.plugins.rocksdb;
 
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ final class BlobFiles {
     for (String name : db.getLiveFiles(false).files) {
       Path file = Path.of(folder.toString(), name);
       if (name.endsWith(ENDING) && (Files.notExists(file) || !hasFooter(file))) {
-        throw StoreFailure.damage("The file " + file + " is missing or incomplete", null);
+        throw StoreException.damage("The file " + file + " is missing or incomplete", null);
       }
     }
   }

@@ -1,6 +1,6 @@
 package io.relais.plugins.rocksdb;
 
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ final class FileCheck {
   static void ofCheckpoint(Path folder) throws IOException {
     TableEngine.requireNone(LogCheck.checkComplete(folder));
     if (!readManifest(folder).tableFiles.containsAll(tableFilesIn(folder))) {
-      throw StoreFailure.damage("The manifest in " + folder + " is incomplete", null);
+      throw StoreException.damage("The manifest in " + folder + " is incomplete", null);
     }
   }
 
@@ -37,10 +37,10 @@ final class FileCheck {
     List<Path> logs = LogCheck.logsIn(folder);
     // Restored tables may have no log yet. They get their identity when they are first opened.
     if (logs.isEmpty() && Files.exists(folder.resolve("IDENTITY"))) {
-      throw StoreFailure.damage("The write-ahead log in " + folder + " is missing", null);
+      throw StoreException.damage("The write-ahead log in " + folder + " is missing", null);
     }
     if (!logs.isEmpty() && lacksWritesBefore(logs.getFirst(), manifest, tableFilesIn(folder))) {
-      throw StoreFailure.damage(
+      throw StoreException.damage(
           "The writes before %s are missing, so the manifest is incomplete or an older log is lost"
               .formatted(logs.getFirst()),
           null);
@@ -78,7 +78,7 @@ final class FileCheck {
 
   private static Manifest readManifest(Path folder) throws IOException {
     if (Files.notExists(folder.resolve("CURRENT"))) {
-      throw StoreFailure.damage("The file " + folder.resolve("CURRENT") + " is missing", null);
+      throw StoreException.damage("The file " + folder.resolve("CURRENT") + " is missing", null);
     }
     RocksDB.loadLibrary();
     try (var withoutLogs = new SkipLogs();

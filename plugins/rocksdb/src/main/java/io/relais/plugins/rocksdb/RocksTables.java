@@ -1,7 +1,7 @@
 package io.relais.plugins.rocksdb;
 
 import io.relais.storage.table.Cursor;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.TableEngine;
 import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
@@ -101,7 +101,7 @@ public final class RocksTables implements Tables {
   /// Opens the tables in a folder, and creates them if necessary.
   ///
   /// @param cacheBytes size of the read cache
-  /// @throws StoreFailure if they cannot be read
+  /// @throws StoreException if they cannot be read
   public static RocksTables open(Path folder, long cacheBytes) {
     return open(folder, cacheBytes, false);
   }
@@ -149,7 +149,7 @@ public final class RocksTables implements Tables {
       long heap = Long.highestOneBit(Runtime.getRuntime().maxMemory() / 8 * 9);
       return Math.clamp(Math.min(total / 32, heap / 16), WRITE_BUFFER_MIN, WRITE_BUFFER_MAX);
     } catch (IOException e) {
-      throw new StoreFailure("Cannot use the folder " + folder + ": " + e.getMessage(), e);
+      throw new StoreException("Cannot use the folder " + folder + ": " + e.getMessage(), e);
     }
   }
 
@@ -158,7 +158,7 @@ public final class RocksTables implements Tables {
     try {
       return new SstFileManager(Env.getDefault());
     } catch (RocksDBException e) {
-      throw new StoreFailure("Cannot open the store in " + folder + ": " + e.getMessage(), e);
+      throw new StoreException("Cannot open the store in " + folder + ": " + e.getMessage(), e);
     }
   }
 
@@ -228,22 +228,22 @@ public final class RocksTables implements Tables {
     }
   }
 
-  private StoreFailure failure(String what, RocksDBException e) {
+  private StoreException failure(String what, RocksDBException e) {
     return failure(what, folder, e);
   }
 
-  static StoreFailure failure(String what, Path folder, RocksDBException e) {
+  static StoreException failure(String what, Path folder, RocksDBException e) {
     String message = "Cannot %s the store in %s: %s".formatted(what, folder, e.getMessage());
     // Only the text tells these apart: RocksDB also reports some I/O errors as corruption.
     if (READ_ERROR.matcher(message).find()) {
-      return StoreFailure.readError(message, e);
+      return StoreException.readError(message, e);
     }
     boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     boolean isDamage =
         message.contains("No such file or directory")
             ? isCorrupt || what.equals("open") || message.contains(BlobFiles.ENDING)
             : isCorrupt && !message.contains("IO error");
-    return isDamage ? StoreFailure.damage(message, e) : new StoreFailure(message, e);
+    return isDamage ? StoreException.damage(message, e) : new StoreException(message, e);
   }
 
   @Override
@@ -343,7 +343,7 @@ public final class RocksTables implements Tables {
   public void checkpoint(Path into) {
     synchronized (copying) {
       if (closed) {
-        throw new StoreFailure("The store is being closed");
+        throw new StoreException("The store is being closed");
       }
       try (Checkpoint checkpoint = Checkpoint.create(db)) {
         checkpoint.createCheckpoint(into.toString());
@@ -376,7 +376,7 @@ public final class RocksTables implements Tables {
         if (isLive(live.fileName())) { // otherwise, a merge has replaced the file
           throw Files.exists(file)
               ? failure("verify", e)
-              : StoreFailure.damage("The file " + file + " is missing", e);
+              : StoreException.damage("The file " + file + " is missing", e);
         }
       }
       if (!afterFile.test(live.size())) {
@@ -403,7 +403,7 @@ public final class RocksTables implements Tables {
         copy.verify();
       }
     } catch (IOException e) {
-      throw new StoreFailure("Cannot read " + checkpoint + ": " + e.getMessage(), e);
+      throw new StoreException("Cannot read " + checkpoint + ": " + e.getMessage(), e);
     }
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.io.IOException;
@@ -53,7 +53,7 @@ class DamageTest {
   private static void assertDamage(ThrowingCallable reading) {
     assertThatThrownBy(reading)
         .isInstanceOfSatisfying(
-            StoreFailure.class, failure -> assertThat(failure.isDamage()).isTrue());
+            StoreException.class, failure -> assertThat(failure.isDamage()).isTrue());
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.io.IOException;
@@ -62,7 +62,7 @@ class FileCheckTest {
         assertHasAllBatches(copy);
       } else {
         assertThat(failure)
-            .isInstanceOfSatisfying(StoreFailure.class, e -> assertThat(e.isDamage()).isTrue());
+            .isInstanceOfSatisfying(StoreException.class, e -> assertThat(e.isDamage()).isTrue());
       }
     }
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.relais.storage.table.ByteWriter;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class HugeValuesTest {
   private static void assertDamage(ThrowingCallable reading) {
     assertThatThrownBy(reading)
         .isInstanceOfSatisfying(
-            StoreFailure.class,
+            StoreException.class,
             failure -> assertThat(failure.isDamage()).as(failure.getMessage()).isTrue());
   }
 

@@ -3,7 +3,7 @@ package io.relais.lab.simulation;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.cluster.SimulatedDisk;
-import io.relais.cluster.membership.NodeRemoved;
+import io.relais.cluster.membership.NodeRemovedException;
 import io.relais.cluster.peer.Roster;
 import io.relais.storage.ClusterFormats;
 import java.io.IOException;
@@ -178,14 +178,14 @@ final class SimulatedCluster {
     if (!nodes.contains(node)) {
       requireCause(
           message.contains("is still running at")
-              || cause instanceof NodeRemoved
+              || cause instanceof NodeRemovedException
               || node.disk.isDamaged,
           cause);
     } else if (node.name.equals(diverged)) {
       requireCause(message.contains("do not have"), cause);
     } else {
       requireCause(
-          cause instanceof NodeRemoved
+          cause instanceof NodeRemovedException
               || message.contains("fell so far behind")
               || message.contains("the cluster knows this node at")
               || message.contains("The store is damaged") && node.disk.isDamaged,

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.relais.cluster.SteppedStore;
 import io.relais.cluster.log.Heartbeats;
-import io.relais.cluster.log.LogFailure;
+import io.relais.cluster.log.LogException;
 import io.relais.cluster.log.LogServer;
 import io.relais.cluster.log.ReplicatedLog;
 import io.relais.cluster.log.ReplicatedLog.Position;
@@ -347,7 +347,7 @@ final class SimulatedLog {
       newVoters.removeIf(member -> !roster().votes(member));
       members.stream().filter(member -> !members().contains(member)).forEach(this::requireCaughtUp);
       if (!election.hasMajority(node, newVoters)) {
-        throw new LogFailure("The new voters have no majority", null);
+        throw new LogException("The new voters have no majority", null);
       }
       voters.clear();
       voters.addAll(newVoters);
@@ -363,24 +363,24 @@ final class SimulatedLog {
       if (!election.follows(learner, node)
           || learner.disk.logEnd + 1
               < Math.max(node.disk.logStart, records.size() - CATCH_UP_GAP)) {
-        throw new LogFailure(member + " is still copying the log", null);
+        throw new LogException(member + " is still copying the log", null);
       }
     }
 
     private void requireLeading() {
       if (!isOpen() || !node.name.equals(election.leader())) {
-        throw new LogFailure("This node does not lead", null);
+        throw new LogException("This node does not lead", null);
       }
     }
 
     @Override
     public void transferLeadership(String to) {
       if (type == Type.EXTERNAL) {
-        throw new LogFailure("Only faults change the leader of an external log", null);
+        throw new LogException("Only faults change the leader of an external log", null);
       }
       requireLeading();
       if (!election.elect(cluster.node(to))) {
-        throw new LogFailure(to + " has no majority", null);
+        throw new LogException(to + " has no majority", null);
       }
     }
 

@@ -11,7 +11,7 @@ import io.relais.cluster.peer.PeerChecks;
 import io.relais.cluster.peer.Peers;
 import io.relais.cluster.peer.Roster;
 import io.relais.storage.Effects;
-import io.relais.storage.table.StoreFailure;
+import io.relais.storage.table.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -112,7 +112,7 @@ final class SimulatedNode implements SteppedStore.Surroundings {
   private void runOrExit(Task task) {
     try {
       task.run();
-    } catch (IOException | StoreFailure e) {
+    } catch (IOException | StoreException e) {
       kill();
       cluster.onExit(this, e);
     }

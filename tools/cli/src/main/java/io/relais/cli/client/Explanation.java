@@ -39,13 +39,13 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
       " In Relais, only users whose password was set with --scram can use SCRAM. For a user from SQL,"
           + " Redis or LDAP, leave out --scram.";
 
-  ClientFailure of(Throwable thrown) {
+  MqttClientException of(Throwable thrown) {
     for (var cause = thrown; cause != null; cause = cause.getCause()) {
       if (String.valueOf(cause.getMessage()).contains("waiting for CONNACK")) {
         return noMqtt("did not respond within " + ANSWER_SECONDS + " s");
       }
       switch (cause) {
-        case ClientFailure failure -> {
+        case MqttClientException failure -> {
           return failure;
         }
         case MqttDecodeException _ -> {
@@ -53,14 +53,14 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
         }
         case MqttEncodeException bad
             when String.valueOf(bad.getMessage()).contains("packet size") -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               "The packet was not sent, because it is larger than "
                   + address()
                   + " accepts. In Relais, raise limits.payload-bytes.");
         }
         case MqttSessionExpiredException end
             when end.getCause() instanceof ConnectionClosedException -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               address()
                   + " closed the connection without giving a reason. With MQTT 3, a broker does"
                   + " that if a message is too large or refused. Try -V 5, or see the broker's log.");
@@ -71,14 +71,14 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
         }
         // This client has refused the server. The code of the CONNACK would be the exit code 0.
         case Mqtt5ConnAckException bad when !bad.getMqttMessage().getReasonCode().isError() -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               String.valueOf(bad.getMessage()).contains("not accepted")
                   ? "The server accepted the login, but its SCRAM signature is wrong or missing. It"
                       + " may not be the server that you meant."
                   : "The server sent an invalid CONNACK: " + bad.getMessage());
         }
         case Mqtt5AuthException _ -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               "This client cannot answer the challenge of the server. It needs --scram, and a valid"
                   + " SCRAM challenge with %d to %d iterations."
                       .formatted(
@@ -95,7 +95,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
         // Of what our side could not read, it has the reason inside.
         case Mqtt5DisconnectException end when end.getCause() == null -> {
           var code = end.getMqttMessage().getReasonCode();
-          return ClientFailure.general(
+          return MqttClientException.general(
               "The server ended the connection: " + words(code.name()) + hex(code.getCode()) + ".");
         }
         case Mqtt5PubAckException refused -> {
@@ -107,7 +107,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
               refused.getMqttMessage().getReasonCode(), refused.getMqttMessage().getReasonString());
         }
         case UnknownHostException _ -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               "Unknown host '"
                   + host
                   + (host.contains("://")
@@ -115,24 +115,24 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
                       : "': is the name right (-h), and does it resolve?"));
         }
         case NoRouteToHostException _ -> {
-          return ClientFailure.general("There is no route to " + address() + ".");
+          return MqttClientException.general("There is no route to " + address() + ".");
         }
         case ConnectException refused -> {
           return connectFailed(refused);
         }
         case IOException reset when tls && String.valueOf(reset.getMessage()).contains("reset") -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               address() + " ended the TLS handshake or the connection. Does this port use TLS?");
         }
         case SSLException bad -> {
           return tls(bad);
         }
         case ClosedChannelException _ when tls -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               address() + " closed the connection. Is this a port for unencrypted connections?");
         }
         case WebSocketHandshakeException bad -> {
-          return ClientFailure.general(
+          return MqttClientException.general(
               address()
                   + " does not accept MQTT over WebSocket at this path (--ws-path): "
                   + bad.getMessage()
@@ -144,14 +144,15 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
       }
     }
     if (thrown instanceof ConnectionClosedException) {
-      return ClientFailure.general(
+      return MqttClientException.general(
           "The connection to "
               + address()
               + " was closed by the other side"
               + (tls ? "." : "; is it an MQTT port without TLS?")
               + " A node also does that while it drains, stops or is not ready.");
     }
-    return ClientFailure.general("Connection to " + address() + " failed: " + thrown.getMessage());
+    return MqttClientException.general(
+        "Connection to " + address() + " failed: " + thrown.getMessage());
   }
 
   boolean isPermanent(Throwable thrown) {
@@ -175,7 +176,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
     return false;
   }
 
-  private ClientFailure refused(int code, String name, String reason) {
+  private MqttClientException refused(int code, String name, String reason) {
     var advice =
         switch (code) {
           case 1, 0x84 -> " Try another protocol version (-V 311 or -V 5).";
@@ -185,13 +186,14 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
           case 0x8C -> scram ? " It does not offer SCRAM." + WHO_HAS_SCRAM : "";
           default -> "";
         };
-    return new ClientFailure(
+    return new MqttClientException(
         code,
         "The server refused the connection: " + words(name) + hex(code) + reason + "." + advice);
   }
 
-  private static ClientFailure notAccepted(Mqtt5ReasonCode reason, Optional<MqttUtf8String> why) {
-    return ClientFailure.general(
+  private static MqttClientException notAccepted(
+      Mqtt5ReasonCode reason, Optional<MqttUtf8String> why) {
+    return MqttClientException.general(
         "The server did not accept the message: "
             + words(reason.toString())
             + hex(reason.getCode())
@@ -206,53 +208,53 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
         .orElse("");
   }
 
-  private ClientFailure connectFailed(ConnectException refused) {
+  private MqttClientException connectFailed(ConnectException refused) {
     var message = Objects.requireNonNullElse(refused.getMessage(), "");
     if (message.contains("refused")) {
-      return ClientFailure.general(
+      return MqttClientException.general(
           "Connection refused: nothing is listening on "
               + address()
               + ". Is the server running, and is"
               + " the port right (-p)?");
     }
-    return ClientFailure.general("Cannot connect to " + address() + ": " + message);
+    return MqttClientException.general("Cannot connect to " + address() + ": " + message);
   }
 
-  private ClientFailure tls(SSLException bad) {
+  private MqttClientException tls(SSLException bad) {
     var text = new StringBuilder();
     for (Throwable cause = bad; cause != null; cause = cause.getCause()) {
       text.append(cause.getMessage()).append('\n');
     }
     var all = text.toString();
     if (all.contains("No subject alternative") || all.contains("No name matching")) {
-      return ClientFailure.general(
+      return MqttClientException.general(
           "The server's certificate is not valid for '"
               + host
               + "'. Use a host name from the certificate (-h), or --insecure in a test.");
     }
     if (all.contains("expired") || all.contains("NotAfter")) {
-      return ClientFailure.general("The server's certificate has expired.");
+      return MqttClientException.general("The server's certificate has expired.");
     }
     if (all.contains("PKIX") || all.contains("trust")) {
-      return ClientFailure.general(
+      return MqttClientException.general(
           "The certificate of "
               + address()
               + " is not trusted: use --cafile with the certificate of its CA.");
     }
     if (all.contains("not an SSL/TLS record")) {
-      return ClientFailure.general(
+      return MqttClientException.general(
           address() + " does not use TLS. Is this a port for unencrypted connections?");
     }
     if (all.contains("certificate_required") || all.contains("bad_certificate")) {
-      return ClientFailure.general(
+      return MqttClientException.general(
           "The server asks for a client certificate and did not accept ours: see --cert and"
               + " --key.");
     }
-    return ClientFailure.general("TLS with " + address() + " failed: " + bad.getMessage());
+    return MqttClientException.general("TLS with " + address() + " failed: " + bad.getMessage());
   }
 
-  private ClientFailure noMqtt(String what) {
-    return ClientFailure.general(
+  private MqttClientException noMqtt(String what) {
+    return MqttClientException.general(
         address()
             + " accepted the connection but "
             + what

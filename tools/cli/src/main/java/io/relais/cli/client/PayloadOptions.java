@@ -50,11 +50,11 @@ final class PayloadOptions {
       }
       return input ? System.in.readAllBytes() : new byte[0];
     } catch (IOException e) {
-      throw ClientFailure.general(
+      throw MqttClientException.general(
           "Cannot read the payload from "
               + (file == null ? "standard input" : file)
               + ": "
-              + ClientFailure.why(e));
+              + MqttClientException.why(e));
     }
   }
 }

@@ -98,7 +98,7 @@ public final class PubCommand implements Callable<Integer> {
             takeWindow(WINDOW, run);
             return 0;
           });
-    } catch (ClientFailure failure) {
+    } catch (MqttClientException failure) {
       System.err.println("Error: " + failure.getMessage());
       return failure.exitCode();
     }
@@ -126,7 +126,7 @@ public final class PubCommand implements Callable<Integer> {
         }
       }
     } catch (IOException e) {
-      throw ClientFailure.general("Cannot read standard input: " + e.getMessage());
+      throw MqttClientException.general("Cannot read standard input: " + e.getMessage());
     }
     if (line.size() > 0) {
       publish(message.withPayload(line.toByteArray()), run);

@@ -30,7 +30,7 @@ final class Reconnection implements MqttClientConnectedListener, MqttClientDisco
     this.notice = notice;
   }
 
-  /// Fails with a [ClientFailure] when the connection is lost for good.
+  /// Fails with a [MqttClientException] when the connection is lost for good.
   CompletableFuture<Integer> lost() {
     return lost;
   }

@@ -88,7 +88,7 @@ public final class RrCommand implements Callable<Integer> {
             print.print(message, Clock.system(ZoneId.systemDefault()), System.out, run::complain);
             return 0;
           });
-    } catch (ClientFailure failure) {
+    } catch (MqttClientException failure) {
       System.err.println("Error: " + failure.getMessage());
       return failure.exitCode();
     }

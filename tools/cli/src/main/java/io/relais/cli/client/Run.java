@@ -51,7 +51,7 @@ final class Run {
       var code = work.run(link);
       disconnect();
       return code;
-    } catch (ClientFailure failure) {
+    } catch (MqttClientException failure) {
       complain("Error: " + failure.getMessage());
       disconnect();
       return failure.exitCode();
@@ -71,26 +71,27 @@ final class Run {
     }
   }
 
-  /// @throws ClientFailure if the connection was lost for good
+  /// @throws MqttClientException if the connection was lost for good
   void checkAlive() throws InterruptedException {
     if (reconnection.lost().isDone()) {
       await(reconnection.lost());
     }
   }
 
-  ClientFailure explain(Throwable cause) {
+  MqttClientException explain(Throwable cause) {
     return explanation.of(cause);
   }
 
   /// As [#await], for so many seconds at most; 0 waits for ever.
   ///
-  /// @throws ClientFailure with the exit code of a timeout
+  /// @throws MqttClientException with the exit code of a timeout
   <T> T await(CompletableFuture<T> answer, int seconds) throws InterruptedException {
     if (seconds > 0) {
       try {
         CompletableFuture.anyOf(answer, reconnection.lost()).get(seconds, TimeUnit.SECONDS);
       } catch (TimeoutException e) {
-        throw new ClientFailure(ClientFailure.TIMED_OUT, "Timed out after " + seconds + " s.");
+        throw new MqttClientException(
+            MqttClientException.TIMED_OUT, "Timed out after " + seconds + " s.");
       } catch (ExecutionException e) {
         debug("The wait ended: " + e.getMessage());
       }

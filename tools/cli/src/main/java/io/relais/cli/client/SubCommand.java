@@ -109,7 +109,7 @@ public final class SubCommand implements Callable<Integer> {
       var started = new Run(connect, true, this::onMessage);
       run = started;
       return started.execute(link -> work(link, started));
-    } catch (ClientFailure failure) {
+    } catch (MqttClientException failure) {
       System.err.println("Error: " + failure.getMessage());
       return failure.exitCode();
     }
@@ -183,7 +183,7 @@ public final class SubCommand implements Callable<Integer> {
         Clock.system(ZoneId.systemDefault()),
         System.out,
         current::complain)) {
-      done.completeExceptionally(ClientFailure.general("Standard output is closed."));
+      done.completeExceptionally(MqttClientException.general("Standard output is closed."));
     }
     printed++;
     if (count != null && printed >= count) {

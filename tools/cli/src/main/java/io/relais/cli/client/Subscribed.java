@@ -18,14 +18,14 @@ record Subscribed(List<String> filters, List<Code> codes, String hint) {
 
   Subscribed {
     if (codes.size() != filters.size()) {
-      throw ClientFailure.general(
+      throw MqttClientException.general(
           "The server responded to %d filters with %d codes."
               .formatted(filters.size(), codes.size()));
     }
   }
 
   /// @return a warning if the server has refused some filters; null: it has granted all
-  /// @throws ClientFailure if it has refused all
+  /// @throws MqttClientException if it has refused all
   @Nullable String check() {
     var refused = new StringJoiner("; to ", "The server refused the subscription to ", "." + hint);
     for (int i = 0; i < codes.size(); i++) {
@@ -38,7 +38,7 @@ record Subscribed(List<String> filters, List<Code> codes, String hint) {
       }
     }
     if (codes.stream().allMatch(Code::isRefusal)) {
-      throw ClientFailure.general(refused.toString());
+      throw MqttClientException.general(refused.toString());
     }
     return codes.stream().anyMatch(Code::isRefusal) ? refused.toString() : null;
   }

@@ -75,7 +75,7 @@ final class TlsOptions {
     }
   }
 
-  /// @throws ClientFailure naming the file that cannot be used
+  /// @throws MqttClientException naming the file that cannot be used
   MqttClientSslConfig config(String host) {
     var config = MqttClientSslConfig.builder();
     try {
@@ -87,7 +87,7 @@ final class TlsOptions {
             Identity.of(TlsFile.read(certificate), TlsFile.read(key), null).keyManagers("client"));
       }
     } catch (IOException e) {
-      throw ClientFailure.general("Cannot use " + e.getMessage() + ".");
+      throw MqttClientException.general("Cannot use " + e.getMessage() + ".");
     }
     if (version != null) {
       config.protocols(List.of(version.replace("tlsv", "TLSv")));
@@ -115,7 +115,7 @@ final class TlsOptions {
     }
     if (capath != null) {
       if (!Files.isDirectory(capath)) {
-        throw ClientFailure.general("--capath " + capath + " is not a directory.");
+        throw MqttClientException.general("--capath " + capath + " is not a directory.");
       }
       try (var files = Files.newDirectoryStream(capath, "*.{crt,pem}")) {
         for (Path file : files) {
@@ -123,7 +123,8 @@ final class TlsOptions {
         }
       }
       if (all.isEmpty()) {
-        throw ClientFailure.general("--capath " + capath + " contains no *.crt or *.pem files.");
+        throw MqttClientException.general(
+            "--capath " + capath + " contains no *.crt or *.pem files.");
       }
     }
     return all;

@@ -101,7 +101,7 @@ final class DeclarationFiles {
           throw new IOException(file + " must have sections, like users:");
         }
       }
-    } catch (SavedText.Undecodable e) {
+    } catch (SavedText.UndecodableTextException e) {
       throw new IOException(file + " " + e.getMessage(), e);
     } catch (JacksonException e) {
       throw new IOException(

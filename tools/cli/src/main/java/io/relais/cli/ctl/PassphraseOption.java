@@ -28,7 +28,7 @@ public final class PassphraseOption {
   public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return SavedText.strict(in.readNBytes(BYTES_MAX));
-    } catch (SavedText.Undecodable e) {
+    } catch (SavedText.UndecodableTextException e) {
       throw new IOException(file + " " + e.getMessage(), e);
     }
   }

@@ -11,7 +11,7 @@ import io.relais.manager.GroupStatus;
 import io.relais.manager.ManagedGroup;
 import io.relais.manager.group.Backup;
 import io.relais.manager.group.Group;
-import io.relais.manager.group.GroupBusy;
+import io.relais.manager.group.GroupBusyException;
 import io.relais.manager.group.GroupFiles;
 import io.relais.manager.group.Home;
 import io.relais.manager.group.Instance;
@@ -645,7 +645,7 @@ public final class ManagerCommand implements Callable<Integer> {
     } catch (PlanDeclinedException e) {
       throw new IOException(
           e.getMessage() + advice() + (Terminal.console() == null ? " --yes" : ""), e);
-    } catch (GroupBusy | WrongCommandException | FileSystemException e) {
+    } catch (GroupBusyException | WrongCommandException | FileSystemException e) {
       throw e;
     } catch (IOException | ApiFailure e) {
       if (options.dryRun) {

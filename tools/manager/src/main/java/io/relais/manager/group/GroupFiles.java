@@ -264,7 +264,7 @@ public record GroupFiles(Home home, String name) {
     FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
     if (channel.tryLock() == null) {
       channel.close();
-      throw new GroupBusy(
+      throw new GroupBusyException(
           "Another manager (process %s) is working on the group '%s'; wait until it has finished"
               .formatted(Files.readString(file), name));
     }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.relais.formats.CsvReader;
 import io.relais.telemetry.history.FormulaGuard;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.PlainValue;
 import io.relais.telemetry.rule.Texts;
 import io.relais.telemetry.rule.Unreadable;
@@ -128,8 +128,8 @@ final class CsvRows {
         && (names.size() > 3 || names.stream().noneMatch(DATE.asMatchPredicate()));
   }
 
-  private static QueryFailure noHeader() {
-    return new QueryFailure(
+  private static QueryException noHeader() {
+    return new QueryException(
         "The file is neither Parquet, JSON or line protocol, nor CSV with a header that has a time column. Call that column time, or give its name with --time-column");
   }
 

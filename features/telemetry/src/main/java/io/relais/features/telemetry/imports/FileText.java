@@ -2,7 +2,7 @@ package io.relais.features.telemetry.imports;
 
 import io.relais.formats.GzipInput;
 import io.relais.formats.SavedText;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.Unreadable;
 import io.relais.telemetry.rule.Unreadable.Reason;
 import java.io.IOException;
@@ -155,7 +155,7 @@ final class FileText extends Reader {
     end = Math.max(0, in.read(buffer));
     chars += end;
     if (chars > CHARS_MAX) {
-      throw new QueryFailure("The file has more than 4 GiB of text; split it");
+      throw new QueryException("The file has more than 4 GiB of text; split it");
     }
     return end > 0;
   }

@@ -10,7 +10,7 @@ import io.relais.telemetry.history.Deletion;
 import io.relais.telemetry.history.History;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Queries;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.TagFilter;
 import io.relais.telemetry.rule.Rule;
 import java.io.IOException;
@@ -75,11 +75,11 @@ public final class Import {
 
   /// Returns when the history of this node has the points.
   ///
-  /// @throws QueryFailure if the file is wrong
+  /// @throws QueryException if the file is wrong
   public HistoryImport run(InputStream upload, Options options, boolean isDryRun)
       throws IOException, InterruptedException {
     if (rule.isDatabase() && !options.equals(Options.NONE)) {
-      throw new QueryFailure(
+      throw new QueryException(
           "A database imports line protocol as it is; leave out the options for tags, times and numbers");
     }
     Queries queries = history.queries();

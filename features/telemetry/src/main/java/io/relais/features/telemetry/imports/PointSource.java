@@ -2,11 +2,11 @@ package io.relais.features.telemetry.imports;
 
 import io.relais.api.HistoryImport;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 
-/// The points of an uploaded file. What is wrong with the file causes a [QueryFailure].
+/// The points of an uploaded file. What is wrong with the file causes a [QueryException].
 interface PointSource {
   interface Taker {
     void take(Point point) throws IOException, InterruptedException, Unreadable;
@@ -19,7 +19,7 @@ interface PointSource {
 
   void read(Taker taker) throws IOException, InterruptedException;
 
-  static QueryFailure refusal(String sentence) {
-    return new QueryFailure(sentence + " Nothing was imported");
+  static QueryException refusal(String sentence) {
+    return new QueryException(sentence + " Nothing was imported");
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.relais.api.HistoryImport;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.WriteCheck;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,7 +114,7 @@ class DatabaseFileTest {
           """)
   void a_wrong_file_is_refused_with_the_reason(String lines, String reason) {
     assertThatThrownBy(() -> check(lines.replace(';', '\n')))
-        .isInstanceOf(QueryFailure.class)
+        .isInstanceOf(QueryException.class)
         .hasMessageContainingAll(reason, "Nothing was imported");
   }
 

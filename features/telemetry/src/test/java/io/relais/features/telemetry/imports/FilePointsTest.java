@@ -9,7 +9,7 @@ import io.relais.api.HistoryImport;
 import io.relais.api.Json;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.spi.Point;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -52,7 +52,7 @@ class FilePointsTest {
       List<String> points = new ArrayList<>();
       if (sample.contains("--- refused")) {
         assertThatThrownBy(() -> file.check(_ -> {}))
-            .isInstanceOf(QueryFailure.class)
+            .isInstanceOf(QueryException.class)
             .hasMessageContaining(parts[1].strip());
       } else {
         HistoryImport summary = file.check(_ -> {});

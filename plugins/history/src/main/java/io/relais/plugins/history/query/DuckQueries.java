@@ -17,7 +17,7 @@ import io.relais.telemetry.history.ExportFormat;
 import io.relais.telemetry.history.Measurement;
 import io.relais.telemetry.history.Queries;
 import io.relais.telemetry.history.Query;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Rows;
 import io.relais.telemetry.history.Snapshot;
 import io.relais.telemetry.history.TagFilter;
@@ -175,7 +175,8 @@ public final class DuckQueries implements Queries {
         (catalog, database) -> {
           MeasurementWriter found = catalog.find(query.measurement());
           if (found == null) {
-            throw new QueryFailure("The history has no measurement '" + query.measurement() + "'");
+            throw new QueryException(
+                "The history has no measurement '" + query.measurement() + "'");
           }
           return new QueryPlan(database, found.measurement, query, nowMillis.getAsLong()).table();
         },
@@ -264,7 +265,7 @@ public final class DuckQueries implements Queries {
       for (byte[] part = start; part.length > 0; part = rest.readNBytes(64 << 10)) {
         bytes += part.length;
         if (bytes > bytesMax) {
-          throw new QueryFailure(
+          throw new QueryException(
               "The file is larger than %d MiB%s; split it"
                   .formatted(
                       bytesMax >> 20,
@@ -353,7 +354,7 @@ public final class DuckQueries implements Queries {
 
   private void requireHistory() {
     if (!file.exists()) {
-      throw new QueryFailure("There is no history yet; add a data rule first");
+      throw new QueryException("There is no history yet; add a data rule first");
     }
   }
 
@@ -410,7 +411,7 @@ public final class DuckQueries implements Queries {
         try {
           T found = answer.get(20, TimeUnit.MILLISECONDS);
           if (exceeded != null) {
-            throw new QueryFailure(exceeded); // it may have ended early
+            throw new QueryException(exceeded); // it may have ended early
           }
           return found;
         } catch (TimeoutException unused) {
@@ -433,8 +434,8 @@ public final class DuckQueries implements Queries {
         case SQLException failure when Failures.isUnreadableBlock(Database.problem(failure)) ->
             throw new IOException(Database.problem(failure), failure);
         case SQLException failure ->
-            throw new QueryFailure(exceeded == null ? Database.problem(failure) : exceeded);
-        case QueryFailure failure -> throw failure;
+            throw new QueryException(exceeded == null ? Database.problem(failure) : exceeded);
+        case QueryException failure -> throw failure;
         case IOException failure -> throw failure;
         case null, default -> throw new IllegalStateException("A query of the history failed", e);
       }

@@ -15,7 +15,7 @@ import io.relais.spi.Point;
 import io.relais.telemetry.history.Aggregate;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Measurement;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Scan;
 import io.relais.telemetry.history.Series;
 import io.relais.telemetry.history.Snapshot;
@@ -69,7 +69,7 @@ final class DuckSnapshot implements Snapshot {
     } catch (UncheckedSqlException e) {
       var failure = (SQLException) requireNonNull(e.getCause());
       if (Database.problem(failure).startsWith("Out of Memory")) {
-        throw new QueryFailure(
+        throw new QueryException(
             "the running queries need more memory than telemetry.history.memory-bytes allows; select a shorter time range or fewer series, or raise that setting");
       }
       throw failure;
@@ -201,7 +201,7 @@ WHERE %1$s < last_bucket LIMIT 1
       throw new UncheckedSqlException(e);
     }
     if (newestNanos >= 0 && needsPoints != null) {
-      throw new QueryFailure(
+      throw new QueryException(
           "%s needs raw points, but \"%s\" has only 15-minute summaries up to %s; start the time range later, or select only count, sum, mean, min, max, first, last or spread, without further fields and without conditions on fields"
               .formatted(
                   needsPoints,

@@ -11,7 +11,7 @@ import io.relais.plugins.history.table.Summaries;
 import io.relais.telemetry.history.Column;
 import io.relais.telemetry.history.Curves;
 import io.relais.telemetry.history.Query;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -130,7 +130,7 @@ final class QueryPlan {
     }
     Column field = number == null ? text : number;
     if (field == null) {
-      throw new QueryFailure(
+      throw new QueryException(
           "'%s' has no field '%s' for the aggregate %s"
               .formatted(measurement.name(), query.field(), query.aggregate()));
     }

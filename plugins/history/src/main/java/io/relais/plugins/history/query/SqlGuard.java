@@ -1,6 +1,6 @@
 package io.relais.plugins.history.query;
 
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class SqlGuard {
     return Set.of(text.strip().split("\\s+"));
   }
 
-  /// @throws QueryFailure with what is not allowed
+  /// @throws QueryException with what is not allowed
   void check(JsonNode statement) {
     size(statement, false);
   }
@@ -117,7 +117,7 @@ final class SqlGuard {
 
   private static void require(boolean holds, String otherwise) {
     if (!holds) {
-      throw new QueryFailure(otherwise);
+      throw new QueryException(otherwise);
     }
   }
 

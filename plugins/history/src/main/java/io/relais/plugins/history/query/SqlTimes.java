@@ -3,7 +3,7 @@ package io.relais.plugins.history.query;
 import static java.util.Objects.requireNonNull;
 
 import io.relais.plugins.history.duckdb.Database;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.TimeSpellings;
 import java.sql.SQLException;
 import java.time.DateTimeException;
@@ -81,7 +81,7 @@ final class SqlTimes {
     try {
       return TimeSpellings.read(text);
     } catch (DateTimeException e) {
-      throw new QueryFailure(
+      throw new QueryException(
           "'" + text + "' is not a valid time; write it like 2026-03-01T12:00:00+01:00");
     }
   }

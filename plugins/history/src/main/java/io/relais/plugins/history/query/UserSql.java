@@ -3,7 +3,7 @@ package io.relais.plugins.history.query;
 import io.relais.plugins.history.duckdb.Database;
 import io.relais.plugins.history.write.Catalog;
 import io.relais.telemetry.history.Column;
-import io.relais.telemetry.history.QueryFailure;
+import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.history.Rows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -42,21 +42,21 @@ final class UserSql {
   /// @return a statement with the same result that can be a part of another one
   static String checked(Catalog catalog, Database database, String sql) throws SQLException {
     if (sql.length() > SQL_CHARS_MAX || sql.indexOf('\0') >= 0) {
-      throw new QueryFailure(
+      throw new QueryException(
           "The statement has more than "
               + SQL_CHARS_MAX
               + " characters, or contains a NUL character");
     }
     if (sql.chars().filter(c -> c == '(').count() > PARENTHESES_MAX) {
-      throw new QueryFailure(
+      throw new QueryException(
           "The statement has more than " + PARENTHESES_MAX + " opening parentheses");
     }
     JsonNode parsed = parsed(database, sql);
     if (parsed.path("error_type").asString("").equals("parser")) {
-      throw new QueryFailure(parsed.path("error_message").asString(""));
+      throw new QueryException(parsed.path("error_message").asString(""));
     }
     if (parsed.path("statements").size() != 1) {
-      throw new QueryFailure("Write exactly one SELECT statement; SQL cannot change the history");
+      throw new QueryException("Write exactly one SELECT statement; SQL cannot change the history");
     }
     new SqlGuard().check(parsed);
     Set<String> texts =
@@ -79,7 +79,7 @@ final class UserSql {
                   row -> row.next() ? row.getString(1) : "{}",
                   sql));
     } catch (JacksonException e) {
-      throw new QueryFailure(
+      throw new QueryException(
           "The statement is nested too deeply, or has a number that is too large");
     }
   }

@@ -1,0 +1,348 @@
+package io.relais.admin.endpoints;
+
+import io.relais.admin.account.Accounts;
+import io.relais.admin.account.KeyCreators;
+import io.relais.admin.account.Scopes;
+import io.relais.admin.account.Tokens;
+import io.relais.admin.monitor.Sums;
+import io.relais.api.Account;
+import io.relais.api.AuditEntry;
+import io.relais.api.Items;
+import io.relais.api.Key;
+import io.relais.api.Role;
+import io.relais.api.Rule;
+import io.relais.api.RulesTried;
+import io.relais.broker.Administration;
+import io.relais.broker.access.Rules;
+import io.relais.broker.control.AccessRules;
+import io.relais.broker.control.FieldCheck;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.runtime.problem.ApiException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for accounts, keys, access rules and the audit log.
+public final class AccessEndpoints {
+  private static final int NAMED_KEYS_MAX = 100;
+  private static final String REVOKE = "revokeKeys";
+  private static final String REVOKE_IS =
+      "Also remove all API keys that it created, directly or through other keys";
+
+  private final Semaphore oneTrial = new Semaphore(1);
+  private final Administration broker;
+  private final Accounts accounts;
+  private final Tokens tokens;
+  private final Scopes scopes;
+  private final AccessRules rules;
+  private final AuditLog audit;
+
+  public AccessEndpoints(
+      Administration broker,
+      Accounts accounts,
+      Tokens tokens,
+      Scopes scopes,
+      AccessRules rules,
+      AuditLog audit) {
+    this.broker = broker;
+    this.accounts = accounts;
+    this.tokens = tokens;
+    this.scopes = scopes;
+    this.rules = rules;
+    this.audit = audit;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/accounts", Role.ADMINISTRATOR, "List dashboard and API accounts")
+        .givesPageOf(Account.class)
+        .handler(this::accounts);
+    operations
+        .post("/api/v1/accounts", Role.ADMINISTRATOR, "Create an account")
+        .takes(Account.class)
+        .gives(Account.class)
+        .creates()
+        .requiresUnscopedKey()
+        .handler(this::makeAccount);
+    operations
+        .put(
+            "/api/v1/accounts/{username}",
+            Role.ADMINISTRATOR,
+            "Change the role or password of an account")
+        .takes(Account.class)
+        .requiresUnscopedKey()
+        .editsEntries("api-keys") // it can revoke the keys of the account
+        .does(this::changeAccount);
+    operations
+        .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
+        .query(REVOKE, boolean.class, REVOKE_IS)
+        .requiresUnscopedKey()
+        .editsEntries("api-keys") // it can revoke the keys of the account
+        .does(this::dropAccount);
+    operations
+        .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
+        .query(
+            "createdBy",
+            String.class,
+            "Only API keys created by key:ID or account:NAME, directly or through other keys")
+        .givesPageOf(Key.class)
+        .handler(this::keys);
+    operations
+        .post(
+            "/api/v1/keys",
+            Role.ADMINISTRATOR,
+            "Create an API key; only this response contains the key")
+        .takes(Key.class)
+        .gives(Key.class)
+        .creates()
+        .handler(this::makeKey);
+    operations
+        .delete("/api/v1/keys/{id}", Role.ADMINISTRATOR, "Remove an API key")
+        .query(REVOKE, boolean.class, REVOKE_IS)
+        .editsEntries("api-keys")
+        .does(this::dropKey);
+    operations
+        .get(
+            "/api/v1/authorization/rules",
+            Role.OPERATOR,
+            "List the access rules for publishing and subscribing")
+        .givesArrayOf(Rule.class)
+        .handler(call -> rules.list());
+    operations
+        .put("/api/v1/authorization/rules", Role.ADMINISTRATOR, "Replace all access rules")
+        .takes(Rule[].class)
+        .editsList("access-rules")
+        .does(this::setRules);
+    operations
+        .post(
+            "/api/v1/authorization/rules/copy-to-store",
+            Role.ADMINISTRATOR,
+            "Copy the access rules from the configuration to the store")
+        .givesArrayOf(Rule.class)
+        .editsList("access-rules")
+        .handler(this::copyRules);
+    operations
+        .post(
+            "/api/v1/authorization/rules/try",
+            Role.OPERATOR,
+            "Test how proposed access rules would affect current clients")
+        .takes(Rule[].class)
+        .readOnly()
+        .gives(RulesTried.class)
+        .of(NodeScope.merged(RulesTried.class, Sums::ofTrials))
+        .handler(call -> tried(Arrays.asList(call.body(Rule[].class)), call.query("node") == null));
+    operations
+        .get(
+            "/api/v1/audit",
+            Role.ADMINISTRATOR,
+            "List changes that were made through the API, newest first")
+        .givesPageOf(AuditEntry.class)
+        .handler(call -> Pages.of(audit.newestFirst(), call, audit::get));
+  }
+
+  // ---- accounts
+
+  private @Nullable Account account(String username) {
+    Accounts.Stored stored = accounts.get(username);
+    return stored == null ? null : new Account(username, stored.role(), null, stored.createdAt());
+  }
+
+  private Items<Account> accounts(Call call) {
+    return Pages.of(accounts.names(), call, this::account);
+  }
+
+  private Account makeAccount(Call call) {
+    Account given = call.body(Account.class);
+    var check = new FieldCheck();
+    String username = check.name("username", given.username());
+    String password = check.password("password", given.password());
+    Role role = check.present("role", given.role(), Role.VIEWER);
+    check.throwIfAny();
+    Instant now = Instant.now();
+    if (!accounts.create(username, role, password, now)) {
+      throw ApiException.conflict("The account '" + username + "' already exists");
+    }
+    var made = new Account(username, role, null, now);
+    audit.note(call, null, made);
+    return made;
+  }
+
+  private Accounts.Stored existing(String username) {
+    Accounts.Stored stored = accounts.get(username);
+    if (stored == null) {
+      throw ApiException.notFound("There is no account '" + username + "'");
+    }
+    return stored;
+  }
+
+  private void changeAccount(Call call) {
+    String username = call.path("username");
+    Account given = call.body(Account.class);
+    Accounts.Stored stored = existing(username);
+    var check = new FieldCheck();
+    check.require(
+        given.username() == null || given.username().equals(username),
+        "username",
+        "differs from the name in the path; accounts cannot be renamed");
+    String password =
+        given.password() == null ? null : check.password("password", given.password());
+    Role role = given.role() == null ? stored.role() : given.role();
+    check.require(
+        role == Role.ADMINISTRATOR || !accounts.isLastAdministrator(username),
+        "role",
+        "is the last administrator");
+    check.throwIfAny();
+    Account before = account(username);
+    accounts.change(username, stored, role, password);
+    if (password != null) {
+      tokens.closeOthers(username, call.caller().tokenId());
+    }
+    audit.note(call, before, account(username));
+  }
+
+  private void dropAccount(Call call) {
+    String username = call.path("username");
+    existing(username);
+    if (accounts.isLastAdministrator(username)) {
+      throw ApiException.conflict("This is the last administrator");
+    }
+    Account before = account(username);
+    boolean revokes = call.flag(REVOKE);
+    accounts.drop(username);
+    tokens.closeOthers(username, "");
+    audit.note(call, before, null);
+    settleKeysOf(KeyCreators.ACCOUNT + username, revokes, call);
+  }
+
+  // ---- keys
+
+  private @Nullable Key key(String id) {
+    Tokens.StoredKey stored = tokens.key(id);
+    return stored == null
+        ? null
+        : new Key(
+            id,
+            stored.name(),
+            stored.role(),
+            null,
+            stored.createdAt(),
+            stored.expiresAt(),
+            stored.scopes(),
+            tokens.lastUse(id),
+            creator(id));
+  }
+
+  private Items<Key> keys(Call call) {
+    String creator = call.query("createdBy");
+    if (creator != null
+        && !creator.startsWith(KeyCreators.KEY)
+        && !creator.startsWith(KeyCreators.ACCOUNT)) {
+      throw ApiException.invalid("createdBy", "must be key:ID or account:NAME");
+    }
+    return Pages.of(creator == null ? tokens.keyIds() : tokens.keysOf(creator), call, this::key);
+  }
+
+  private @Nullable String creator(String id) {
+    return tokens.creatorsOf(id).stream().findFirst().orElse(null);
+  }
+
+  /// Revokes the keys of a removed creator, or names them in a header.
+  private void settleKeysOf(String creator, boolean revokes, Call call) {
+    Set<String> left = tokens.keysOf(creator);
+    while (revokes && !left.isEmpty()) {
+      for (String id : left) {
+        Key before = key(id);
+        tokens.dropKey(id);
+        audit.note(call, before, null);
+      }
+      left = tokens.keysOf(creator); // they may just be creating more
+    }
+    if (!left.isEmpty()) {
+      call.exchange()
+          .getResponseHeaders()
+          .set(
+              "Relais-Remaining-Keys",
+              String.join(", ", left.stream().limit(NAMED_KEYS_MAX).toList()));
+    }
+  }
+
+  private Key makeKey(Call call) {
+    Key given = call.body(Key.class);
+    Instant now = Instant.now();
+    var check = new FieldCheck();
+    String name = check.name("name", given.name());
+    Role role = check.present("role", given.role(), Role.VIEWER);
+    check.require(given.id() == null, "id", "must be left out; the node generates it");
+    check.require(given.key() == null, "key", "must be left out; the node generates it");
+    check.require(
+        given.expiresAt() == null || given.expiresAt().isAfter(now), "expiresAt", "is in the past");
+    Instant end = call.caller().tokenId().isEmpty() ? call.caller().expiresAt() : null;
+    check.require(
+        end == null || given.expiresAt() != null && !given.expiresAt().isAfter(end),
+        "expiresAt",
+        "must not be later than %s, when your own key expires".formatted(end));
+    List<String> bounds = scopes.checked(given.scopes(), role, call.caller(), check);
+    check.throwIfAny();
+    Tokens.Made made = tokens.makeKey(name, role, given.expiresAt(), bounds, call.caller(), now);
+    audit.note(call, null, key(made.id()));
+    return new Key(
+        made.id(),
+        name,
+        role,
+        made.key(),
+        now,
+        given.expiresAt(),
+        bounds,
+        null,
+        creator(made.id()));
+  }
+
+  private void dropKey(Call call) {
+    String id = call.path("id");
+    Key before = key(id);
+    boolean revokes = call.flag(REVOKE);
+    if (!tokens.dropKey(id)) {
+      throw ApiException.notFound("There is no API key '" + id + "'");
+    }
+    audit.note(call, before, null);
+    settleKeysOf(KeyCreators.KEY + id, revokes, call);
+  }
+
+  // ---- rules
+
+  private void setRules(Call call) {
+    List<Rule> before = rules.list();
+    List<Rule> wanted = Arrays.asList(call.body(Rule[].class));
+    rules.set(wanted);
+    audit.note(call, before, wanted);
+  }
+
+  private List<Rule> copyRules(Call call) {
+    List<Rule> before = rules.inStore();
+    List<Rule> copied = rules.copyToStore();
+    audit.note(call, before, copied);
+    return copied;
+  }
+
+  /// Finds out what new rules would change, without applying them.
+  ///
+  /// @throws Failure with the field that is wrong
+  private RulesTried tried(List<Rule> wanted, boolean withOffline) {
+    var next = new Rules(AccessRules.parse(wanted));
+    if (!oneTrial.tryAcquire()) {
+      throw ApiException.unavailable("Other rules are being tested; try again");
+    }
+    try {
+      return new RulesTrial(broker, withOffline, rules.rules(), next).run();
+    } finally {
+      oneTrial.release();
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.relais.admin.endpoints;
+
+import io.relais.api.Explanation;
+import io.relais.broker.Administration;
+import io.relais.broker.control.Audience;
+import io.relais.broker.control.NearMisses;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeRpc;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Finds out who would get a message, on all nodes.
+///
+/// Owner: any thread that may wait. Limits: [Recipients#SESSIONS_MAX] sessions are listed for each
+/// node. The others are only counted.
+public final class ClusterAudience {
+
+  /// A topic or a filter that may have a mistake.
+  record Typed(String text, boolean isFilter) {}
+
+  private final Administration broker;
+  private final NodeRpc.Question<String, Audience> connected;
+  private final NodeRpc.Question<Typed, String[]> nearMisses;
+
+  public ClusterAudience(Administration broker, NodeRpc questions) {
+    this.broker = broker;
+    this.connected =
+        questions.define(
+            "audience",
+            String.class,
+            Audience.class,
+            topic -> Audience.onThisNode(broker, topic, id -> false));
+    this.nearMisses =
+        questions.define("near-misses", Typed.class, String[].class, this::nearMissesHere);
+  }
+
+  /// Asks only nodes with subscribers. This node adds the stored sessions that they do not cover.
+  Audience of(String topic) {
+    NodeAnswers<Audience> others =
+        connected.askEach(broker.subscriptions().otherNodes(topic), topic, NodeRpc.SHORT_TIMEOUT);
+    Audience own =
+        Audience.onThisNode(
+            broker,
+            topic,
+            id -> {
+              String node = broker.clients().nodeOf(id);
+              return node == null || !others.byNode().containsKey(node);
+            });
+    List<Audience> all = others.with(broker.store().node(), own).answers();
+    return new Audience(
+        all.stream().flatMap(one -> one.sessions().stream()).toList(),
+        all.stream().mapToInt(Audience::sessionCount).sum(),
+        all.stream().flatMap(one -> one.groups().stream()).distinct().sorted().toList(),
+        others.missing());
+  }
+
+  List<Explanation.Step> nearMisses(Typed typed) {
+    return nearMisses
+        .askOthers(typed, NodeRpc.SHORT_TIMEOUT)
+        .with(broker.store().node(), nearMissesHere(typed))
+        .answers()
+        .stream()
+        .flatMap(Stream::of)
+        .distinct()
+        .limit(NearMisses.TOLD_MAX)
+        .map(one -> new Explanation.Step("match", "near-miss", one))
+        .toList();
+  }
+
+  private String[] nearMissesHere(Typed typed) {
+    var search = new NearMisses(broker);
+    return (typed.isFilter ? search.ofFilter(typed.text) : search.ofTopic(typed.text))
+        .toArray(String[]::new);
+  }
+}

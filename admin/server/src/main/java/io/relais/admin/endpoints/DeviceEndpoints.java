@@ -1,0 +1,288 @@
+package io.relais.admin.endpoints;
+
+import io.relais.api.Device;
+import io.relais.api.Items;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.device.DeviceFacts;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Caller;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.Operations;
+import io.relais.rest.Payloads;
+import io.relais.runtime.problem.ApiException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for devices. Each node may know a part of a device, so a list takes two questions:
+/// which IDs may belong on the page, and what is known about them.
+public final class DeviceEndpoints {
+  enum Only {
+    CONNECTED,
+    OFFLINE,
+    REFUSED,
+    DUPLICATE
+  }
+
+  /// @param text that IDs contain, in lower case
+  record Search(String text, @Nullable Only only, @Nullable String after, int most) {}
+
+  record Ids(List<String> ids) {}
+
+  /// @param values how many of each device
+  record Wanted(List<String> ids, int values) {}
+
+  record Known(List<DeviceFacts> facts) {}
+
+  private final Administration broker;
+  private final AuditLog audit;
+  private final NodeRpc questions;
+  private final NodeRpc.Question<Search, Ids> ids;
+  private final NodeRpc.Question<Wanted, Known> facts;
+  private final NodeRpc.Question<String, Boolean> forgetting;
+
+  public DeviceEndpoints(Administration broker, AuditLog audit, NodeRpc questions) {
+    this.broker = broker;
+    this.audit = audit;
+    this.questions = questions;
+    this.ids = questions.define("device-ids", Search.class, Ids.class, this::ownIds);
+    this.facts = questions.define("devices", Wanted.class, Known.class, this::ownFacts);
+    this.forgetting =
+        questions.define("forget-device", String.class, Boolean.class, this::forgetOwn);
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get(
+            "/api/v1/devices",
+            Role.VIEWER,
+            "List devices: client IDs that are connected, have disconnected or were refused")
+        .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
+        .query(
+            "only", String.class, "connected, offline, refused (a login or a message) or duplicate")
+        .givesPageOf(Device.class)
+        .handler(this::list);
+    operations
+        .get("/api/v1/devices/{clientId}", Role.VIEWER, "Show a device, with its last values")
+        .gives(Device.class)
+        .handler(this::one);
+    operations
+        .delete(
+            "/api/v1/devices/{clientId}",
+            Role.OPERATOR,
+            "Clear a device's past activity; its connection and session are kept")
+        .does(this::forget);
+  }
+
+  private Items<Device> list(Call call) {
+    Only only = call.choice("only", Only.class);
+    String text = Objects.requireNonNullElse(call.query("filter"), "").toLowerCase(Locale.ROOT);
+    int limit = call.limit();
+    // Most IDs with a takeover are no duplicates, so look at more of them.
+    int most = only == Only.DUPLICATE ? Call.LIMIT_MAX : limit;
+    var search = new Search(text, only, call.cursor(), most + 1);
+    NodeAnswers<Ids> named =
+        ids.askOthers(search, NodeRpc.SHORT_TIMEOUT).with(questions.self(), ownIds(search));
+    List<String> all =
+        named.answers().stream().flatMap(some -> some.ids.stream()).distinct().sorted().toList();
+    List<String> first = all.subList(0, Math.min(most, all.size()));
+    NodeAnswers<Known> known = askAll(new Wanted(first, 1));
+    List<Device> page =
+        joined(first, known).stream()
+            .map(one -> told(one.withValues(1), state(one, known), call.caller(), null))
+            .filter(one -> matches(one, only))
+            .limit(limit)
+            .toList();
+    String last =
+        page.size() == limit
+            ? page.getLast().clientId()
+            : all.size() > most ? first.getLast() : null;
+    List<String> missing =
+        Stream.of(named.missing(), known.missing())
+            .filter(Objects::nonNull)
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
+    return new Items<>(
+        page,
+        last == null || last.equals(all.getLast()) ? null : Call.cursor(last),
+        missing.isEmpty() ? null : missing);
+  }
+
+  private static boolean matches(Device device, @Nullable Only only) {
+    return switch (only) {
+      case null -> true;
+      case CONNECTED -> device.state() == Device.State.CONNECTED;
+      case OFFLINE -> device.state() == Device.State.OFFLINE;
+      case REFUSED -> device.refusedLogin() != null || device.refusedMessage() != null;
+      case DUPLICATE -> device.duplicate();
+    };
+  }
+
+  private Device one(Call call) {
+    List<String> id = List.of(call.path("clientId"));
+    NodeAnswers<Known> known = askAll(new Wanted(id, DeviceFacts.VALUES_MAX));
+    List<DeviceFacts> found = joined(id, known);
+    if (found.isEmpty()) {
+      throw ApiException.notFound(
+          "No reachable node has a record of the device '" + id.getFirst() + "'");
+    }
+    return told(found.getFirst(), state(found.getFirst(), known), call.caller(), known.missing());
+  }
+
+  private void forget(Call call) {
+    String id = call.path("clientId");
+    var unused = forgetOwn(id);
+    List<String> missing = forgetting.askOthers(id, NodeRpc.LONG_TIMEOUT).missing();
+    audit.note(call, Map.of("clientId", id), null);
+    if (missing != null) {
+      throw ApiException.unavailable(
+          "This worked on all nodes except %s; repeat it when they are reachable again"
+              .formatted(String.join(", ", missing)));
+    }
+  }
+
+  // ---- the part of this node
+
+  private Ids ownIds(Search search) {
+    Predicate<String> wanted =
+        id ->
+            (search.after == null || id.compareTo(search.after) > 0)
+                && id.toLowerCase(Locale.ROOT).contains(search.text)
+                && (search.only != Only.CONNECTED || broker.clients().nodeOf(id) != null)
+                && (search.only != Only.OFFLINE || broker.clients().nodeOf(id) == null);
+    var found = new TreeSet<String>();
+    if (search.only != Only.REFUSED && search.only != Only.DUPLICATE) {
+      found.addAll(broker.clients().ids(wanted, search.after, search.most));
+    }
+    long nowMillis = broker.store().logTimeMillis();
+    for (DeviceFacts part : BrokerAnswers.await(broker.devices().remembered())) {
+      boolean mayMatch =
+          switch (search.only) {
+            case null -> true;
+            case CONNECTED -> false;
+            case OFFLINE -> part.refusedLogin() == null;
+            case REFUSED -> part.refusedLogin() != null || part.refusedMessage() != null;
+            case DUPLICATE -> part.recentTakeovers(nowMillis) > 0;
+          };
+      if (mayMatch && wanted.test(part.clientId())) {
+        found.add(part.clientId());
+      }
+    }
+    return new Ids(found.stream().limit(search.most).toList());
+  }
+
+  private Known ownFacts(Wanted wanted) {
+    return new Known(
+        BrokerAnswers.await(broker.devices().of(wanted.ids)).stream()
+            .map(one -> one.withValues(wanted.values))
+            .toList());
+  }
+
+  private boolean forgetOwn(String clientId) {
+    var unused = BrokerAnswers.await(broker.devices().forget(clientId));
+    return true;
+  }
+
+  // ---- the parts of all nodes
+
+  private NodeAnswers<Known> askAll(Wanted wanted) {
+    return facts.askOthers(wanted, NodeRpc.SHORT_TIMEOUT).with(questions.self(), ownFacts(wanted));
+  }
+
+  /// Sorted by ID. After a restart, only its stored session is left of a device.
+  private List<DeviceFacts> joined(List<String> clientIds, NodeAnswers<Known> known) {
+    var all = new TreeMap<String, DeviceFacts>();
+    clientIds.stream()
+        .filter(broker.store()::hasSession)
+        .forEach(id -> all.put(id, DeviceFacts.of(id)));
+    for (Known ofNode : known.answers()) {
+      ofNode.facts.forEach(part -> all.merge(part.clientId(), part, DeviceFacts::with));
+    }
+    return List.copyOf(all.values());
+  }
+
+  private Device.State state(DeviceFacts of, NodeAnswers<Known> known) {
+    String node = broker.clients().nodeOf(of.clientId());
+    boolean isOnSilentNode = node != null && !known.byNode().containsKey(node);
+    if (isOnSilentNode || of.visits().stream().anyMatch(visit -> visit.reason() == null)) {
+      return Device.State.CONNECTED;
+    }
+    boolean wasAccepted =
+        !of.visits().isEmpty()
+            || !of.values().isEmpty()
+            || of.refusedMessage() != null
+            || broker.store().hasSession(of.clientId());
+    return wasAccepted ? Device.State.OFFLINE : Device.State.REFUSED;
+  }
+
+  private Device told(
+      DeviceFacts of, Device.State state, Caller caller, @Nullable List<String> missing) {
+    DeviceFacts.Visit last = of.visits().isEmpty() ? null : of.visits().getFirst();
+    String reason =
+        switch (state) {
+          case CONNECTED -> null;
+          case OFFLINE -> last == null ? null : last.reason();
+          case REFUSED -> of.refusedLogin() == null ? null : of.refusedLogin().reason();
+        };
+    return new Device(
+        of.clientId(),
+        state,
+        last == null ? null : broker.store().calendar().toInstant(last.seenMillis()),
+        last == null ? null : last.address(),
+        last == null ? null : last.username(),
+        last == null ? null : last.node(),
+        reason,
+        of.looksDuplicate(broker.store().logTimeMillis()),
+        told(of.refusedLogin(), caller),
+        told(of.refusedMessage(), caller),
+        of.visits().stream().map(this::told).toList(),
+        of.ownValues().stream().map(value -> told(value, of.mayBeOutdated(value), caller)).toList(),
+        missing);
+  }
+
+  private Device.Connection told(DeviceFacts.Visit of) {
+    return new Device.Connection(
+        broker.store().calendar().toInstant(of.beginMillis()),
+        of.reason() == null ? null : broker.store().calendar().toInstant(of.endMillis()),
+        of.reason(),
+        of.address(),
+        of.username(),
+        of.node());
+  }
+
+  private Device.@Nullable Refusal told(DeviceFacts.@Nullable Refusal of, Caller caller) {
+    return of == null
+        ? null
+        : new Device.Refusal(
+            broker.store().calendar().toInstant(of.millis()),
+            of.address(),
+            of.topic(),
+            of.reason(),
+            caller.maySee(of.topic() == null ? "users:read" : "authorization:read")
+                ? of.detail()
+                : null);
+  }
+
+  private Device.Value told(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
+    Payloads.EncodedPayload payload =
+        caller.maySee(Caller.PAYLOADS) ? Payloads.tell(of.payload()) : null;
+    return new Device.Value(
+        of.topic(),
+        broker.store().calendar().toInstant(of.millis()),
+        payload == null ? null : payload.payload(),
+        payload == null ? null : payload.encoding(),
+        of.payloadBytes(),
+        mayBeOutdated);
+  }
+}

@@ -1,0 +1,327 @@
+package io.relais.admin.endpoints;
+
+import io.relais.admin.monitor.Sums;
+import io.relais.admin.monitor.TopicWatch;
+import io.relais.api.DelayedMessage;
+import io.relais.api.InFlightMessage;
+import io.relais.api.Items;
+import io.relais.api.KeptSession;
+import io.relais.api.Role;
+import io.relais.api.SlowSubscriber;
+import io.relais.api.Topic;
+import io.relais.api.TopicMetrics;
+import io.relais.api.TopicMetricsRequest;
+import io.relais.broker.Administration;
+import io.relais.broker.Subscriptions;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.FieldCheck;
+import io.relais.broker.view.FilterState;
+import io.relais.broker.view.InFlight;
+import io.relais.broker.view.Page;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.protocol.Topics;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.ListOrder;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.rest.Payloads;
+import io.relais.runtime.problem.ApiException;
+import io.relais.storage.Command;
+import io.relais.storage.QueueEntry;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for slow subscribers, counts by topic, filters, stored sessions and delayed messages.
+public final class InsightEndpoints {
+  private static final int IN_FLIGHT_MAX = 65_535;
+  private static final String BY_LATENCY = "latency";
+  private static final String BY_GROWTH = "growth";
+
+  private final Administration broker;
+  private final TopicWatch topics;
+  private final AuditLog audit;
+
+  private final NodeRpc.Question<Boolean, Boolean> forgetSlow;
+
+  public InsightEndpoints(
+      Administration broker, TopicWatch topics, AuditLog audit, NodeRpc questions) {
+    this.broker = broker;
+    this.topics = topics;
+    this.audit = audit;
+
+    this.forgetSlow =
+        questions.define("forget-slow", Boolean.class, Boolean.class, unused -> forgetSlowHere());
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/slow-subscribers", Role.VIEWER, "List slow subscribers, slowest first")
+        .query("by", String.class, "Sort by latency (default) or by queue growth")
+        .givesPageOf(SlowSubscriber.class)
+        .of(NodeScope.listed(SlowSubscriber.class, this::slowest))
+        .handler(this::slow);
+    operations
+        .delete("/api/v1/slow-subscribers", Role.OPERATOR, "Clear the list of slow subscribers")
+        .does(this::forgetSlow);
+    operations
+        .get("/api/v1/topic-metrics", Role.VIEWER, "List message counts by topic filter")
+        .givesPageOf(TopicMetrics.class)
+        .of(
+            NodeScope.paged(
+                TopicMetrics.class, ListOrder.ascending(TopicMetrics::filter, Sums::of)))
+        .handler(call -> Pages.of(topics.filters(), call, topics::get));
+    operations
+        .post(
+            "/api/v1/topic-metrics",
+            Role.OPERATOR,
+            "Start counting the messages that match a topic filter")
+        .takes(TopicMetricsRequest.class)
+        .gives(TopicMetrics.class)
+        .creates()
+        .handler(this::count);
+    operations
+        .delete("/api/v1/topic-metrics/{filter}", Role.OPERATOR, "Stop counting a topic filter")
+        .does(this::countNoMore);
+    operations
+        .get(
+            "/api/v1/topics", Role.VIEWER, "List the topic filters that clients have subscribed to")
+        .query("filter", String.class, "Only filters that contain this text")
+        .query("topic", String.class, "Only filters that match this topic")
+        .givesPageOf(Topic.class)
+        .of(NodeScope.paged(Topic.class, ListOrder.ascending(Topic::filter, Sums::of)))
+        .handler(this::filters);
+    operations
+        .get("/api/v1/delayed", Role.OPERATOR, "List delayed messages, in order of arrival")
+        .givesPageOf(DelayedMessage.class)
+        .handler(this::delayed);
+    operations
+        .delete("/api/v1/delayed/{id}", Role.OPERATOR, "Remove a delayed message")
+        .does(this::dropDelayed);
+    operations
+        .get(
+            "/api/v1/clients/{clientId}/in-flight",
+            Role.OPERATOR,
+            "List messages that a client has received but not acknowledged, oldest first")
+        .givesPageOf(InFlightMessage.class)
+        .ofClient()
+        .handler(this::inFlight);
+    operations
+        .get("/api/v1/sessions", Role.VIEWER, "List stored sessions, by client")
+        .query(
+            "connected",
+            boolean.class,
+            "true: only sessions of connected clients; false: only sessions of offline clients")
+        .query("filter", String.class, "Only client IDs that contain this text, ignoring case")
+        .givesPageOf(KeptSession.class)
+        .of(NodeScope.CHOSEN)
+        .handler(this::sessions);
+  }
+
+  // ---- slow subscribers
+
+  private Items<SlowSubscriber> slow(Call call) {
+    List<SlowSubscriber> all =
+        BrokerAnswers.await(broker.measurements().slowSubscribers()).stream()
+            .map(this::slowSubscriber)
+            .toList();
+    return new Items<>(slowest(all, call), null);
+  }
+
+  private List<SlowSubscriber> slowest(List<SlowSubscriber> all, Call call) {
+    String by = call.query("by") == null ? BY_LATENCY : String.valueOf(call.query("by"));
+    new FieldCheck()
+        .require(
+            by.equals(BY_LATENCY) || by.equals(BY_GROWTH),
+            "by",
+            "is '" + by + "', but must be latency or growth")
+        .throwIfAny();
+    Comparator<SlowSubscriber> order =
+        by.equals(BY_GROWTH)
+            ? Comparator.comparingDouble(SlowSubscriber::queueGrowthPerSecond)
+            : Comparator.comparingLong(one -> Objects.requireNonNullElse(one.latencyMillis(), 0L));
+    return all.stream()
+        .sorted(order.reversed().thenComparing(SlowSubscriber::clientId))
+        .limit(Math.min(call.limit(), topMax()))
+        .toList();
+  }
+
+  private int topMax() {
+    return broker.measurements().slowLimits().count();
+  }
+
+  private SlowSubscriber slowSubscriber(io.relais.broker.view.SlowSubscriber one) {
+    return new SlowSubscriber(
+        one.clientId(),
+        one.times() == 0 ? null : one.latencyMillis(),
+        one.topic(),
+        one.times(),
+        one.waitingMessages(),
+        one.inFlightMessages(),
+        one.growth(),
+        one.growthPerSecond(),
+        broker.store().calendar().toInstant(one.atMillis()),
+        broker.store().node());
+  }
+
+  private void forgetSlow(Call call) {
+    forgetSlowHere();
+    var unused =
+        forgetSlow.askOthers(true, NodeRpc.LONG_TIMEOUT); // the list names nodes that are missing
+    audit.note(call, null, null);
+  }
+
+  private boolean forgetSlowHere() {
+    BrokerAnswers.await(broker.measurements().forgetSlowSubscribers());
+    return true;
+  }
+
+  // ---- counts by topic
+
+  private TopicMetrics count(Call call) {
+    String given = call.body(TopicMetricsRequest.class).filter();
+    var check = new FieldCheck();
+    String filter = check.present("filter", given, "");
+    check.none("filter", given == null ? null : Topics.problemWithFilter(filter));
+    check.require(
+        !SubscriptionFilter.hasPrefix(filter),
+        "filter",
+        "has a subscription prefix; leave out the part before the actual filter");
+    check.throwIfAny();
+    TopicMetrics made = topics.add(filter, call.caller().name());
+    audit.note(call, null, Map.of("filter", filter));
+    return made;
+  }
+
+  private void countNoMore(Call call) {
+    String filter = call.path("filter");
+    if (topics.remove(filter) == null) {
+      throw ApiException.notFound("'" + filter + "' is not counted");
+    }
+    audit.note(call, Map.of("filter", filter), null);
+  }
+
+  // ---- filters, sessions, delayed messages
+
+  private Items<Topic> filters(Call call) {
+    String text = call.query("filter");
+    String topic = call.query("topic");
+    new FieldCheck()
+        .none("topic", topic == null ? null : Topics.problemWithName(topic))
+        .throwIfAny();
+    Predicate<String> holds = text == null ? filter -> true : filter -> filter.contains(text);
+    Predicate<String> takesIn =
+        topic == null ? filter -> true : filter -> Subscriptions.matches(filter, topic);
+    Page<FilterState> page =
+        BrokerAnswers.await(
+            broker.subscriptions().filters(holds.and(takesIn), call.cursor(), call.limit()));
+    return new Items<>(
+        page.items().stream()
+            .map(one -> new Topic(one.filter(), one.subscribers(), one.kept()))
+            .toList(),
+        Call.cursor(page.next()));
+  }
+
+  private Items<KeptSession> sessions(Call call) {
+    Boolean connected = call.query("connected") == null ? null : call.flag("connected");
+    Page<io.relais.storage.KeptSession> page =
+        BrokerAnswers.await(
+            broker
+                .clients()
+                .keptSessions(
+                    connected,
+                    call.holding("filter").and(ClientEndpoints.ofNode(broker, call)),
+                    call.cursor(),
+                    call.limit()));
+    return new Items<>(page.items().stream().map(this::told).toList(), Call.cursor(page.next()));
+  }
+
+  private KeptSession told(io.relais.storage.KeptSession one) {
+    String node = broker.clients().nodeOf(one.clientId());
+    return new KeptSession(
+        one.clientId(),
+        node != null,
+        one.expirySeconds() == Command.NEVER ? null : one.expirySeconds(),
+        one.endsAtMillis() <= 0 || one.endsAtMillis() == Long.MAX_VALUE
+            ? null
+            : broker.store().calendar().toInstant(one.endsAtMillis()),
+        one.subscriptions().size(),
+        one.queuedMessages(),
+        one.queuedBytes(),
+        one.hasWill(),
+        node);
+  }
+
+  private Items<DelayedMessage> delayed(Call call) {
+    return Pages.first(
+        BrokerAnswers.await(broker.messages().delayed(call.cursor(0), call.limit() + 1)),
+        call,
+        one -> Long.toString(one.id()),
+        this::told);
+  }
+
+  private DelayedMessage told(io.relais.storage.DelayedMessage one) {
+    Payloads.EncodedPayload payload = Payloads.tell(one.message().payload());
+    return new DelayedMessage(
+        Long.toString(one.id()),
+        one.message().topic(),
+        payload.payload(),
+        payload.encoding(),
+        one.message().qos(),
+        one.message().retain(),
+        broker.store().calendar().toInstant(one.dueAtMillis()));
+  }
+
+  private void dropDelayed(Call call) {
+    String id = call.path("id");
+    boolean found =
+        id.matches("[0-9]{1,18}")
+            && BrokerAnswers.found(broker.submit(new Command.DropDelayed(Long.parseLong(id))));
+    if (!found) {
+      throw ApiException.notFound("There is no delayed message with the ID '" + id + "'");
+    }
+    audit.note(call, Map.of("id", id), null);
+  }
+
+  private Items<InFlightMessage> inFlight(Call call) {
+    String clientId = call.path("clientId");
+    if (BrokerAnswers.await(broker.clients().get(clientId)) == null) {
+      throw ApiException.notFound("There is no client '" + clientId + "'");
+    }
+    long after = call.cursor(Long.MIN_VALUE);
+    int limit = call.limit();
+    List<InFlight> all = BrokerAnswers.await(broker.clients().inFlight(clientId));
+    List<InFlight> found =
+        (all == null ? List.<InFlight>of() : all)
+            .stream()
+                .filter(one -> one.sequence() > after)
+                .limit(Math.min(limit + 1, IN_FLIGHT_MAX))
+                .toList();
+    List<InFlight> page = found.subList(0, Math.min(limit, found.size()));
+    Map<Long, QueueEntry> entries =
+        BrokerAnswers.await(
+            broker
+                .clients()
+                .queueEntries(clientId, page.stream().map(InFlight::sequence).toList()));
+    return new Items<>(
+        page.stream().map(one -> told(one, entries.get(one.sequence()))).toList(),
+        found.size() > limit ? Call.cursor(Long.toString(page.getLast().sequence())) : null);
+  }
+
+  private static InFlightMessage told(InFlight one, @Nullable QueueEntry entry) {
+    return new InFlightMessage(
+        one.sequence(),
+        one.packetId(),
+        one.qos(),
+        one.released() ? "released" : "sent",
+        one.topic() != null || entry == null ? one.topic() : entry.message().topic(),
+        one.payloadBytes(),
+        one.stuck());
+  }
+}

@@ -1,0 +1,399 @@
+package io.relais.admin.endpoints;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.relais.api.Encoding;
+import io.relais.api.Items;
+import io.relais.api.Json;
+import io.relais.api.PublishRequest;
+import io.relais.api.PublishResult;
+import io.relais.api.Retained;
+import io.relais.api.Role;
+import io.relais.broker.AckLevel;
+import io.relais.broker.Administration;
+import io.relais.broker.Tap;
+import io.relais.broker.control.Audience;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.control.FieldCheck;
+import io.relais.node.feature.MessageInspector;
+import io.relais.protocol.DelayedTopic;
+import io.relais.protocol.PacketEncoder;
+import io.relais.protocol.Properties;
+import io.relais.protocol.Property;
+import io.relais.protocol.Topics;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.EventStream;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
+import io.relais.rest.Payloads;
+import io.relais.rest.QuorumCheck;
+import io.relais.runtime.problem.ApiException;
+import io.relais.storage.Message;
+import io.relais.storage.State.RetainedPage;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// API calls to publish and subscribe, and for retained messages.
+public final class MessageEndpoints {
+  private static final int WAITING_MAX = 1_000;
+  private static final long WAITING_BYTES_MAX = 8 << 20;
+
+  /// The limit for all streams together.
+  private static final long ALL_WAITING_BYTES_MAX = 128 << 20;
+
+  private static final int RETAINED_AT_ONCE = 1_000;
+
+  private final Administration broker;
+  private final AuditLog audit;
+  private final ClusterAudience audience;
+  private final List<MessageInspector> inspectors;
+  private final EventStream.Slots places = new EventStream.Slots(100, "streams are already open");
+
+  public MessageEndpoints(
+      Administration broker,
+      AuditLog audit,
+      ClusterAudience audience,
+      List<MessageInspector> inspectors) {
+    this.inspectors = inspectors;
+    this.audience = audience;
+    this.broker = broker;
+    this.audit = audit;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .post(
+            "/api/v1/publish", Role.OPERATOR, "Publish a message; access rules do not apply to it")
+        .takes(PublishRequest.class)
+        .gives(PublishResult.class)
+        .changes(Operation.Change.NONE)
+        .handler(this::publish);
+    operations
+        .get("/api/v1/subscribe", Role.OPERATOR, "Receive messages as server-sent events")
+        .query("filter", String.class, "Topic filter; required")
+        .requires("filter")
+        .query("qos", int.class, "Maximum QoS; default 2")
+        .query(
+            "decode",
+            boolean.class,
+            "Whether binary payloads are also returned as JSON, in `decoded`")
+        .givesOther("text/event-stream")
+        .does(this::subscribe);
+    operations
+        .get("/api/v1/retained", Role.VIEWER, "List retained messages, by topic")
+        .query("filter", String.class, "Topic filter; default #")
+        .givesPageOf(Retained.class)
+        .handler(this::retained);
+    operations
+        .delete(
+            "/api/v1/retained",
+            Role.OPERATOR,
+            "Remove the retained message of a topic, or all that match a filter")
+        .query("topic", String.class, "Topic")
+        .query("filter", String.class, "Topic filter, instead of a topic")
+        .does(this::dropRetained);
+  }
+
+  private PublishResult publish(Call call) throws InterruptedException {
+    PublishRequest request = call.body(PublishRequest.class);
+    var check = new FieldCheck();
+    String topic = check.present("topic", request.topic(), "");
+    check.none("topic", request.topic() == null ? null : Topics.problemWithName(topic));
+    int qos = check.qos("qos", request.qos(), 0);
+    byte[] payload = payload(request.payload(), request.encoding(), check);
+    Properties properties = properties(request.properties(), check);
+    check.throwIfAny();
+    Long expiry = request.properties() == null ? null : request.properties().messageExpirySeconds();
+    var message =
+        new Message(
+            topic,
+            Message.topicBytes(topic),
+            payload,
+            PacketEncoder.properties(properties),
+            qos,
+            Boolean.TRUE.equals(request.retain()),
+            expiry == null ? 0 : broker.store().logTimeMillis() + expiry * 1000,
+            null);
+    boolean isDelayed = topic.startsWith(DelayedTopic.PREFIX);
+    if (qos > 0 || message.retain() || isDelayed) {
+      QuorumCheck.require(broker.store());
+    }
+    Audience found = audience.of(topic);
+    AckLevel level = BrokerAnswers.await(broker.messages().publish(message));
+    return new PublishResult(isDelayed ? 0 : found.count(), level.label(), found.missing());
+  }
+
+  private static byte[] payload(
+      @Nullable JsonNode payload, @Nullable Encoding encoding, FieldCheck check) {
+    if (payload == null || payload.isNull() && encoding != Encoding.JSON) {
+      return new byte[0];
+    }
+    if (encoding == Encoding.JSON) {
+      return Json.MAPPER.writeValueAsBytes(payload);
+    }
+    if (!payload.isString()) {
+      check.require(
+          false, "payload", "is not a string; use the json encoding, or put it in quotation marks");
+      return new byte[0];
+    }
+    if (encoding != Encoding.BASE64) {
+      return payload.stringValue().getBytes(UTF_8);
+    }
+    try {
+      return Base64.getDecoder().decode(payload.stringValue());
+    } catch (IllegalArgumentException e) {
+      check.require(false, "payload", "is not valid base64: " + e.getMessage());
+      return new byte[0];
+    }
+  }
+
+  private static Properties properties(
+      PublishRequest.@Nullable Properties given, FieldCheck check) {
+    Properties.Builder properties = Properties.builder();
+    if (given == null) {
+      return properties.build();
+    }
+    if (given.contentType() != null) {
+      text("properties.contentType", given.contentType(), check);
+      properties.add(Property.CONTENT_TYPE, given.contentType());
+    }
+    if (given.responseTopic() != null) {
+      check.none("properties.responseTopic", Topics.problemWithName(given.responseTopic()));
+      properties.add(Property.RESPONSE_TOPIC, given.responseTopic());
+    }
+    if (given.correlationData() != null) {
+      try {
+        byte[] data = Base64.getDecoder().decode(given.correlationData());
+        check.require(
+            data.length <= 65_535, "properties.correlationData", "has more than 65535 bytes");
+        properties.add(Property.CORRELATION_DATA, data);
+      } catch (IllegalArgumentException e) {
+        check.require(
+            false, "properties.correlationData", "is not valid base64: " + e.getMessage());
+      }
+    }
+    Long expiry = given.messageExpirySeconds();
+    check.require(
+        expiry == null || expiry >= 1 && expiry <= 0xFFFF_FFFFL,
+        "properties.messageExpirySeconds",
+        "must be 1 to 4294967295");
+    List<List<String>> pairs = given.user() == null ? List.of() : given.user();
+    for (int i = 0; i < pairs.size(); i++) {
+      List<String> pair = pairs.get(i);
+      String at = "properties.user[" + i + "]";
+      if (pair == null || pair.size() != 2 || pair.get(0) == null || pair.get(1) == null) {
+        check.require(false, at, "must be a list with a name and a value");
+        continue;
+      }
+      text(at, pair.get(0), check);
+      text(at, pair.get(1), check);
+      properties.addUser(pair.get(0), pair.get(1));
+    }
+    return properties.build();
+  }
+
+  /// Checks that MQTT allows this text.
+  private static void text(String field, String text, FieldCheck check) {
+    check.require(text.indexOf('\0') < 0, field, "contains the character U+0000");
+    check.require(
+        text.getBytes(UTF_8).length <= 65_535, field, "has more than 65535 bytes of UTF-8");
+  }
+
+  // ---- subscribing
+
+  /// The messages that wait for a stream.
+  private static final class Stream implements Tap {
+    final EventStream.Slots places;
+    final BlockingQueue<Message> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
+    final AtomicLong bytes = new AtomicLong();
+    final AtomicLong dropped = new AtomicLong();
+
+    Stream(EventStream.Slots places) {
+      this.places = places;
+    }
+
+    private long bytesMax() {
+      return Math.min(WAITING_BYTES_MAX, ALL_WAITING_BYTES_MAX / Math.max(1, places.taken()));
+    }
+
+    @Override
+    public void offer(Message message) {
+      if (bytes.get() + message.bytes() > bytesMax() || !waiting.offer(message)) {
+        dropped.incrementAndGet();
+      } else {
+        bytes.addAndGet(message.bytes());
+      }
+    }
+
+    /// @return null if no message came for a while
+    @Nullable Message next() throws InterruptedException {
+      Message next = waiting.poll(EventStream.POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+      if (next != null) {
+        bytes.addAndGet(-next.bytes());
+      }
+      return next;
+    }
+  }
+
+  private void subscribe(Call call) throws IOException, InterruptedException {
+    String filter = call.query("filter");
+    var check = new FieldCheck();
+    String wanted = check.present("filter", filter, "");
+    check.none("filter", filter == null ? null : Topics.problemWithFilter(wanted));
+    check.throwIfAny();
+    int qosMax = call.number("qos", 2, 0, 2);
+    var stream = new Stream(places);
+    try (var unused = places.take(call)) {
+      broker.messages().tap(wanted, stream);
+      BrokerAnswers.await(broker.messages().afterAllKnow());
+      send(call, wanted, qosMax, stream);
+    } finally {
+      broker.messages().untap(wanted, stream);
+    }
+  }
+
+  private void send(Call call, String filter, int qosMax, Stream stream)
+      throws IOException, InterruptedException {
+    List<MessageInspector.Viewer> viewers =
+        call.flag("decode")
+            ? inspectors.stream().map(MessageInspector::newViewer).toList()
+            : List.of();
+    try (EventStream events = EventStream.begin(call, "listening to " + filter)) {
+      String after = null;
+      int left = RETAINED_AT_ONCE;
+      do {
+        RetainedPage retained =
+            BrokerAnswers.await(broker.messages().retained(filter, after, left));
+        for (int i = 0; i < retained.messages().size(); i++) {
+          events.send(
+              "message",
+              told(
+                  retained.messages().get(i),
+                  broker.store().calendar().toInstant(retained.storedAtMillis()[i]),
+                  qosMax,
+                  viewers));
+        }
+        left -= retained.messages().size();
+        after = retained.next();
+      } while (after != null && left > 0);
+      events.flush();
+      for (Message message = stream.next(); events.goesOn(); message = stream.next()) {
+        if (message != null) {
+          events.send("message", told(message, null, qosMax, viewers));
+        }
+        events.reportDropped(stream.dropped.get());
+        if (stream.waiting.isEmpty()) {
+          events.flush();
+        }
+      }
+    }
+  }
+
+  /// @param retainedAt null: it has just arrived
+  private io.relais.api.Message told(
+      Message message,
+      @Nullable Instant retainedAt,
+      int qosMax,
+      List<MessageInspector.Viewer> viewers) {
+    MessageInspector.View decoded =
+        viewers.stream()
+            .map(viewer -> viewer.view(message))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    Payloads.EncodedPayload payload = Payloads.tell(message.payload());
+    return new io.relais.api.Message(
+        message.topic(),
+        payload.payload(),
+        payload.encoding(),
+        Math.min(message.qos(), qosMax),
+        retainedAt != null,
+        retainedAt == null ? Instant.now() : retainedAt,
+        message.publisher(),
+        decoded == null ? null : decoded.json(),
+        decoded == null ? null : decoded.format(),
+        Payloads.properties(message, broker.store().logTimeMillis()));
+  }
+
+  // ---- retained
+
+  private Items<Retained> retained(Call call) {
+    String filter = call.query("filter") == null ? "#" : call.query("filter");
+    String wanted = String.valueOf(filter);
+    new FieldCheck().none("filter", Topics.problemWithFilter(wanted)).throwIfAny();
+    RetainedPage page =
+        BrokerAnswers.await(broker.messages().retained(wanted, call.cursor(), call.limit()));
+    List<Retained> items = new ArrayList<>();
+    for (int i = 0; i < page.messages().size(); i++) {
+      Message message = page.messages().get(i);
+      Payloads.EncodedPayload payload = Payloads.tell(message.payload());
+      items.add(
+          new Retained(
+              message.topic(),
+              payload.payload(),
+              payload.encoding(),
+              message.qos(),
+              broker.store().calendar().toInstant(page.storedAtMillis()[i])));
+    }
+    return new Items<>(items, Call.cursor(page.next()));
+  }
+
+  private void dropRetained(Call call) {
+    String topic = call.query("topic");
+    String filter = call.query("filter");
+    var check = new FieldCheck();
+    check.require(
+        (topic == null) != (filter == null), "topic", "needs a topic or a filter, but not both");
+    check.none("topic", topic == null ? null : Topics.problemWithName(topic));
+    check.none("filter", filter == null ? null : Topics.problemWithFilter(filter));
+    check.throwIfAny();
+    if (topic != null) {
+      if (BrokerAnswers.await(broker.messages().retained(topic, null, 1)).messages().isEmpty()) {
+        throw ApiException.notFound("There is no retained message on '" + topic + "'");
+      }
+      BrokerAnswers.await(dropRetained(topic));
+      audit.note(call, Map.of("topic", topic), null);
+    } else if (filter != null) {
+      long removed = dropAllRetained(filter);
+      audit.note(call, Map.of("filter", filter, "removed", removed), null);
+    }
+  }
+
+  private CompletableFuture<?> dropRetained(String topic) {
+    return broker.messages().publish(Message.of(topic, new byte[0], 1, true));
+  }
+
+  /// Works in the order of topics, page by page. So it also removes messages that are retained on
+  /// later topics in the meantime.
+  private long dropAllRetained(String filter) {
+    long removed = 0;
+    String after = null;
+    do {
+      RetainedPage page =
+          BrokerAnswers.await(broker.messages().retained(filter, after, RETAINED_AT_ONCE));
+      List<CompletableFuture<?>> dropped = new ArrayList<>();
+      for (Message message : page.messages()) {
+        dropped.add(dropRetained(message.topic()));
+      }
+      for (CompletableFuture<?> one : dropped) {
+        var unused = BrokerAnswers.await(one);
+        removed++;
+      }
+      after = page.next();
+    } while (after != null);
+    return removed;
+  }
+}

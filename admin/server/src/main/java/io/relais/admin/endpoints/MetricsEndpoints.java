@@ -1,0 +1,137 @@
+package io.relais.admin.endpoints;
+
+import io.relais.admin.monitor.MetricsSampler;
+import io.relais.admin.monitor.Sums;
+import io.relais.api.History;
+import io.relais.api.Json;
+import io.relais.api.Overview;
+import io.relais.api.Role;
+import io.relais.broker.control.FieldCheck;
+import io.relais.rest.Call;
+import io.relais.rest.EventStream;
+import io.relais.rest.NodeRpc;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Times;
+import io.relais.runtime.problem.ApiException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+
+/// API calls for current and past metrics.
+///
+/// Owner: any thread that may wait.
+public final class MetricsEndpoints {
+  private static final int NAMES_MAX = 20;
+  private static final String USUAL = "messagesReceived,messagesSent";
+
+  private final MetricsSampler pulse;
+  private final EventStream.Slots places = new EventStream.Slots(100, "streams are already open");
+
+  private final NodeRpc questions;
+  private final NodeRpc.Question<Boolean, Overview> latest;
+  private @Nullable Overview sum; // guarded by this
+
+  public MetricsEndpoints(MetricsSampler pulse, NodeRpc questions) {
+    this.pulse = pulse;
+    this.questions = questions;
+    this.latest =
+        questions.define("metrics", Boolean.class, Overview.class, unused -> pulse.latest());
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/metrics", Role.VIEWER, "Show the current metrics")
+        .gives(Overview.class)
+        .byNode()
+        .handler(call -> current(pulse.latest(), questions.chosen(call)));
+    operations
+        .get("/api/v1/metrics/history", Role.VIEWER, "Show past metrics, up to a day back")
+        .query(
+            "name",
+            String.class,
+            "Names of counters or gauges, separated by commas; default " + USUAL)
+        .query(
+            "from", String.class, "Start: a time, or how long ago, for example -10m; default -1h")
+        .query("to", String.class, "End: a time, or how long ago; default now")
+        .gives(History.class)
+        .of(NodeScope.merged(History.class, Sums::ofHistories))
+        .handler(this::history);
+    operations
+        .get(
+            "/api/v1/metrics/live",
+            Role.VIEWER,
+            "Receive the metrics every second, as server-sent events")
+        .givesOther("text/event-stream")
+        .byNode()
+        .does(this::live);
+  }
+
+  /// @param node null: the whole cluster
+  private Overview current(Overview own, @Nullable String node) {
+    if (node == null) {
+      return ofCluster(own);
+    }
+    try {
+      return node.equals(questions.self()) ? own : latest.ask(node, true);
+    } catch (IOException e) {
+      throw ApiException.silent(node, e);
+    }
+  }
+
+  /// Asks the other nodes once for each measurement, no matter how many callers there are.
+  private synchronized Overview ofCluster(Overview own) {
+    if (sum == null
+        || !sum.time().equals(own.time()) && own.uptimeSeconds() >= sum.uptimeSeconds()) {
+      sum = Sums.ofMetrics(own, latest.askOthers(true, NodeRpc.SHORT_TIMEOUT));
+    }
+    return sum;
+  }
+
+  private History history(Call call) {
+    var check = new FieldCheck();
+    String given = call.query("name") == null ? USUAL : String.valueOf(call.query("name"));
+    List<String> names = List.of(given.split(",", -1));
+    check.require(names.size() <= NAMES_MAX, "name", "has more than " + NAMES_MAX + " names");
+    for (String name : names) {
+      check.require(
+          pulse.names().contains(name),
+          "name",
+          "'%s' is not one of %s".formatted(name, String.join(", ", pulse.names())));
+    }
+    Instant now = Instant.now();
+    Instant from =
+        Times.instant("from", call.query("from"), now.minus(Duration.ofHours(1)), now, check);
+    Instant to = Times.instant("to", call.query("to"), now.plusSeconds(1), now, check);
+    check.require(!from.isAfter(to), "from", "is after 'to'");
+    check.throwIfAny();
+    List<History.Series> series = new ArrayList<>();
+    int step = 0;
+    for (String name : names) {
+      ArrayNode points = Json.MAPPER.createArrayNode();
+      step =
+          pulse.history(
+              name,
+              from.toEpochMilli(),
+              to.toEpochMilli(),
+              (millis, value) -> points.addArray().add(millis).add(value));
+      series.add(new History.Series(name, points));
+    }
+    return new History(step, series, null);
+  }
+
+  private void live(Call call) throws IOException, InterruptedException {
+    String node = questions.chosen(call);
+    try (var unused = places.take(call);
+        EventStream events = EventStream.begin(call, "each second")) {
+      for (Overview now = pulse.latest(); events.goesOn(); now = pulse.after(now)) {
+        events.send("metrics", current(now, node));
+        events.flush();
+      }
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.relais.admin.endpoints;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.Items;
+import io.relais.api.NamedQueue;
+import io.relais.api.ReplayStream;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.ReplayStreams;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.protocol.SubscriptionFilter;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.runtime.problem.ApiException;
+import io.relais.storage.KeptQueue;
+import io.relais.storage.StreamState;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Lists queues and streams, and deletes queues.
+public final class QueueEndpoints {
+  private final Administration broker;
+  private final AuditLog audit;
+
+  public QueueEndpoints(Administration broker, AuditLog audit) {
+    this.broker = broker;
+    this.audit = audit;
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get("/api/v1/queues", Role.VIEWER, "List queues, with their messages and consumers")
+        .givesPageOf(NamedQueue.class)
+        .handler(this::queues);
+    operations
+        .delete(
+            "/api/v1/queues/{name}",
+            Role.OPERATOR,
+            "Delete a queue with its messages, and disconnect its consumers")
+        .query("filter", String.class, "The queue's topic filter, if several queues have this name")
+        .does(this::delete);
+    operations
+        .get("/api/v1/streams", Role.VIEWER, "List the streams that clients can replay")
+        .givesPageOf(ReplayStream.class)
+        .of(NodeScope.summed(ReplayStream.class, ReplayStream::name, QueueEndpoints::sum))
+        .handler(
+            call ->
+                new Items<>(
+                    BrokerAnswers.await(broker.streams().list()).stream()
+                        .map(QueueEndpoints::stream)
+                        .toList(),
+                    null));
+  }
+
+  private Items<NamedQueue> queues(Call call) {
+    var all = new TreeMap<String, NamedQueue>();
+    BrokerAnswers.await(broker.queues().list())
+        .forEach(one -> all.put(one.filter().text(), queue(one)));
+    return Pages.of(all.navigableKeySet(), call, all::get);
+  }
+
+  private NamedQueue queue(KeptQueue kept) {
+    SubscriptionFilter filter = kept.filter();
+    return new NamedQueue(
+        requireNonNull(filter.group()),
+        filter.filter(),
+        kept.messages(),
+        kept.bytes(),
+        broker.queues().consumers(filter),
+        broker.queues().isConfigured(filter));
+  }
+
+  private void delete(Call call) {
+    String name = call.path("name");
+    String filter = call.query("filter");
+    List<KeptQueue> found =
+        BrokerAnswers.await(broker.queues().list()).stream()
+            .filter(one -> name.equals(one.filter().group()))
+            .filter(one -> filter == null || filter.equals(one.filter().filter()))
+            .toList();
+    if (found.isEmpty()) {
+      throw ApiException.notFound(
+          "There is no queue '" + name + (filter == null ? "'" : "' with this filter"));
+    }
+    if (found.size() > 1) {
+      throw ApiException.conflict(
+          "%d queues have the name '%s'. Choose one with --filter (in the API: ?filter=)"
+              .formatted(found.size(), name));
+    }
+    NamedQueue before = queue(found.getFirst());
+    if (before.configured()) {
+      throw ApiException.conflict(
+          "The queue is configured; remove queues." + name + " from the configuration first");
+    }
+    BrokerAnswers.await(broker.queues().delete(found.getFirst().filter()));
+    audit.note(call, before, null);
+  }
+
+  private static ReplayStream stream(ReplayStreams.Status status) {
+    StreamState state = status.state();
+    return new ReplayStream(
+        status.name(),
+        state.filter(),
+        state.next() - state.first(),
+        state.bytes(),
+        state.first(),
+        state.next(),
+        status.consumers());
+  }
+
+  /// Each node has a copy of the stream, and its own consumers.
+  private static ReplayStream sum(ReplayStream one, ReplayStream other) {
+    ReplayStream newer = one.nextOffset() < other.nextOffset() ? other : one;
+    return new ReplayStream(
+        newer.name(),
+        newer.filter(),
+        newer.messages(),
+        newer.bytes(),
+        newer.firstOffset(),
+        newer.nextOffset(),
+        one.consumers() + other.consumers());
+  }
+}

@@ -1,0 +1,222 @@
+package io.relais.admin.endpoints;
+
+import io.relais.api.RulesTried;
+import io.relais.api.RulesTried.AccessChange;
+import io.relais.broker.Administration;
+import io.relais.broker.access.Client;
+import io.relais.broker.access.Policy;
+import io.relais.broker.access.Policy.Verdict;
+import io.relais.broker.access.Rules;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.broker.trace.MessageTrace;
+import io.relais.broker.view.ClientSubscriptions;
+import io.relais.protocol.ProtocolVersion;
+import io.relais.protocol.Topics;
+import io.relais.rest.NodeRpc;
+import io.relais.storage.StoredSubscription;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Finds out what new access rules would change for connected clients, their subscriptions, and
+/// recent messages. It asks the old and the new rules in the same way as the broker. It skips
+/// clients whose rules came with their login.
+///
+/// Owner: the virtual thread of a call. Limits: [#SUBSCRIPTIONS_MAX] subscriptions and as many
+/// clients, [#PUBLISHES_MAX] messages, [#CHANGES_MAX] changes of which messages may use half, and
+/// [#TIMEOUT_NANOS]. It asks a loop for [#CLIENTS_AT_ONCE] clients at a time.
+final class RulesTrial {
+  private static final int SUBSCRIPTIONS_MAX = 100_000;
+  private static final int PUBLISHES_MAX = 10_000;
+  private static final int CHANGES_MAX = 500;
+  private static final int IDS_AT_ONCE = 10_000;
+  private static final int CLIENTS_AT_ONCE = 500;
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /// The address of disconnected clients. No rule applies to it.
+  private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("", 0);
+
+  /// The decision of a set of rules.
+  ///
+  /// @param rule the index of the rule that decided; null: none
+  private record Finding(String verdict, @Nullable Integer rule) {
+    static Finding of(String verdict, int index) {
+      return new Finding(verdict, index < 0 ? null : index);
+    }
+  }
+
+  private final Administration broker;
+  private final boolean withOffline;
+  private final long timeoutNanos;
+  private final Rules before;
+  private final Rules after;
+  private final long startNanos = System.nanoTime();
+  private final Set<AccessChange> changes = new LinkedHashSet<>();
+  private int checkedSubscriptions;
+  private int checkedPublishes;
+  private boolean truncated;
+
+  /// @param withOffline whether to check offline clients. In a cluster, only one node does
+  RulesTrial(Administration broker, boolean withOffline, Rules before, Rules after) {
+    this.withOffline = withOffline;
+    // The node that asks must get the answer in time.
+    this.timeoutNanos = withOffline ? TIMEOUT_NANOS : NodeRpc.LONG_TIMEOUT.toNanos() / 2;
+    this.broker = broker;
+    this.before = before;
+    this.after = after;
+  }
+
+  RulesTried run() {
+    checkPublishes();
+    checkSubscriptions();
+    return new RulesTried(
+        checkedSubscriptions, checkedPublishes, truncated, List.copyOf(changes), null);
+  }
+
+  /// Records that there is more than the limits allow.
+  private boolean isFull(int changesMax) {
+    boolean full = changes.size() >= changesMax || System.nanoTime() - startNanos >= timeoutNanos;
+    truncated |= full;
+    return full;
+  }
+
+  private static boolean goesByTheRules(Client client) {
+    return client.grant().rules() == null;
+  }
+
+  // ---- recent messages
+
+  private void checkPublishes() {
+    List<MessageTrace> traces =
+        BrokerAnswers.await(
+            broker.history().traces(trace -> trace.client() != null, PUBLISHES_MAX + 1));
+    truncated |= traces.size() > PUBLISHES_MAX;
+    for (MessageTrace trace : traces.subList(0, Math.min(traces.size(), PUBLISHES_MAX))) {
+      if (isFull(CHANGES_MAX / 2)) {
+        return;
+      }
+      checkedPublishes++;
+      Client client = trace.client();
+      if (client != null && goesByTheRules(client) && !Topics.isReserved(trace.topic())) {
+        Finding was = published(before, client, trace);
+        Finding will = published(after, client, trace);
+        note("publish", client.clientId(), client.username(), trace.topic(), was, will);
+      }
+    }
+  }
+
+  private static Finding published(Rules rules, Client client, MessageTrace trace) {
+    Rules.Decision decision = rules.onPublish(client, trace.topic(), trace.qos(), trace.retain());
+    return Finding.of(decision.allowed() ? "allow" : "deny", decision.index());
+  }
+
+  private void note(
+      String action,
+      String clientId,
+      @Nullable String username,
+      String topic,
+      Finding was,
+      Finding will) {
+    if (!was.verdict().equals(will.verdict())) {
+      changes.add(
+          new AccessChange(
+              action,
+              clientId,
+              username,
+              topic,
+              was.verdict(),
+              will.verdict(),
+              was.rule(),
+              will.rule()));
+    }
+  }
+
+  // ---- subscriptions
+
+  private void checkSubscriptions() {
+    List<String> ids = List.of();
+    int clients = 0;
+    do {
+      ids = broker.clients().ids(ids.isEmpty() ? null : ids.getLast(), IDS_AT_ONCE);
+      for (int from = 0; from < ids.size(); from += CLIENTS_AT_ONCE) {
+        List<String> some = ids.subList(from, Math.min(ids.size(), from + CLIENTS_AT_ONCE));
+        for (ClientSubscriptions one : BrokerAnswers.await(broker.subscriptions().of(some))) {
+          if (!checkClient(one)) {
+            return;
+          }
+        }
+      }
+      clients += ids.size();
+      truncated |= ids.size() == IDS_AT_ONCE && clients >= SUBSCRIPTIONS_MAX;
+    } while (ids.size() == IDS_AT_ONCE && clients < SUBSCRIPTIONS_MAX);
+  }
+
+  /// @return whether there is room for more
+  private boolean checkClient(ClientSubscriptions found) {
+    Client known = found.client();
+    if (known == null && (!withOffline || broker.clients().nodeOf(found.clientId()) != null)) {
+      return true; // another node checks it
+    }
+    Client client =
+        known != null
+            ? known
+            : new Client(found.clientId(), null, ProtocolVersion.MQTT_5, NOWHERE, null, "", true);
+    if (known != null) {
+      note(
+          "connect",
+          known.clientId(),
+          known.username(),
+          "",
+          connected(before, known),
+          connected(after, known));
+    }
+    Policy was = before.forClient(client);
+    Policy will = after.forClient(client);
+    for (StoredSubscription one : found.subscriptions()) {
+      truncated |= checkedSubscriptions == SUBSCRIPTIONS_MAX;
+      if (checkedSubscriptions == SUBSCRIPTIONS_MAX || isFull(CHANGES_MAX)) {
+        return false;
+      }
+      checkedSubscriptions++;
+      if (goesByTheRules(client) && mayDiffer(was, will, client, one)) {
+        note(
+            "subscribe",
+            client.clientId(),
+            client.username(),
+            one.filter().text(),
+            subscribed(before, client, one),
+            subscribed(after, client, one));
+      }
+    }
+    return true;
+  }
+
+  private static Finding connected(Rules rules, Client client) {
+    Rules.Decision decision = rules.onConnect(client);
+    return Finding.of(decision.allowed() ? "allow" : "deny", decision.index());
+  }
+
+  private static boolean mayDiffer(Policy was, Policy will, Client client, StoredSubscription one) {
+    String filter = one.filter().filter();
+    return maySubscribe(was, client, one) != maySubscribe(will, client, one)
+        || was.checksDelivery(client, filter)
+        || will.checksDelivery(client, filter);
+  }
+
+  private static Verdict maySubscribe(Policy policy, Client client, StoredSubscription one) {
+    return policy.maySubscribe(client, one.filter().filter(), one.qos(), later -> {});
+  }
+
+  private static Finding subscribed(Rules rules, Client client, StoredSubscription one) {
+    String filter = one.filter().filter();
+    Rules.Decision decision = rules.onSubscribe(client, filter, one.qos());
+    if (!decision.allowed()) {
+      return Finding.of("deny", decision.index());
+    }
+    int heldBack = rules.heldBackBy(client, filter, decision);
+    return heldBack >= 0 ? Finding.of("part", heldBack) : Finding.of("allow", decision.index());
+  }
+}

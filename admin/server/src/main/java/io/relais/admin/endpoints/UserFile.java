@@ -1,0 +1,225 @@
+package io.relais.admin.endpoints;
+
+import io.relais.api.ImportedUser;
+import io.relais.api.Json;
+import io.relais.formats.CsvReader;
+import io.relais.formats.SavedText;
+import io.relais.runtime.problem.ApiException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/// Reads users from files of other programs. Error messages contain neither passwords nor hashes.
+///
+/// Limits: [#USERS_MAX] users.
+final class UserFile {
+  static final int USERS_MAX = 10_000;
+
+  /// The format of the file.
+  enum Format {
+    /// CSV with a header of `username`, `password`, and optional `groups`, which are separated by
+    /// `;`. Other columns, and what stands above the header, are ignored.
+    CSV,
+    /// A JSON array of [ImportedUser].
+    JSON,
+    /// Lines of `user:hash` from `mosquitto_passwd` or `relais passwd`.
+    MOSQUITTO;
+
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// @param line the line number, from 1
+  /// @param user contains only the name if the line is wrong
+  /// @param problem null: none was found yet
+  record Line(int line, ImportedUser user, @Nullable String problem) {
+    static Line wrong(int line, @Nullable String username, String problem) {
+      return new Line(line, new ImportedUser(username, null, null, null), problem);
+    }
+  }
+
+  private final List<Line> lines = new ArrayList<>();
+
+  private UserFile() {}
+
+  /// @throws Failure if the file has another format or encoding, or is too long
+  static List<Line> read(byte[] content, Format format) {
+    String text;
+    try {
+      text =
+          format == Format.MOSQUITTO ? SavedText.withComments(content) : SavedText.strict(content);
+    } catch (SavedText.UndecodableTextException e) {
+      throw ApiException.badRequest("The file " + e.getMessage());
+    }
+    var file = new UserFile();
+    switch (format) {
+      case CSV -> file.csv(text);
+      case JSON -> file.json(text);
+      case MOSQUITTO -> file.mosquitto(text);
+    }
+    return file.lines;
+  }
+
+  private void add(Line line) {
+    if (lines.size() == USERS_MAX) {
+      throw ApiException.invalid(
+          "body", "has more than %d users; import it in parts".formatted(USERS_MAX));
+    }
+    lines.add(line);
+  }
+
+  // ---- user:hash
+
+  private void mosquitto(String text) {
+    int number = 0;
+    for (String line : text.lines().toList()) {
+      number++;
+      String bare = line.strip();
+      if (bare.isEmpty() || bare.startsWith("#")) {
+        continue;
+      }
+      int colon = bare.indexOf(':');
+      add(
+          colon < 1
+              ? Line.wrong(number, null, "is not of the form USER:HASH")
+              : new Line(
+                  number,
+                  new ImportedUser(
+                      bare.substring(0, colon).strip(),
+                      null,
+                      bare.substring(colon + 1).strip(),
+                      null),
+                  null));
+    }
+  }
+
+  // ---- JSON
+
+  private void json(String text) {
+    JsonNode all;
+    try {
+      all = Json.MAPPER.readTree(text);
+    } catch (JacksonException e) { // its message quotes the text
+      throw ApiException.invalid(
+          "body",
+          e.getLocation() == null
+              ? "is nested too deeply, or has a value that is too long; send an array of users"
+              : "is not valid JSON; see line %d".formatted(e.getLocation().getLineNr()));
+    }
+    if (!all.isArray()) {
+      throw ApiException.invalid(
+          "body", "is not an array like [{\"username\": ..., \"password\": ...}, ...]");
+    }
+    int number = 0;
+    for (JsonNode one : all) {
+      number++;
+      try {
+        ImportedUser user =
+            one.isObject() ? Json.MAPPER.treeToValue(one, ImportedUser.class) : null;
+        add(
+            user == null
+                ? Line.wrong(number, null, "is not an object")
+                : new Line(number, user, null));
+      } catch (JacksonException e) { // its message quotes the text
+        JsonNode name = one.get("username");
+        add(
+            Line.wrong(
+                number,
+                name != null && name.isString() ? name.stringValue() : null,
+                "has an unknown field or an invalid value; use username, password, passwordHash and groups"));
+      }
+    }
+  }
+
+  // ---- CSV (RFC 4180)
+
+  private static final int HEADER_LINE_MAX = 20;
+
+  /// The header shows which separator the file has.
+  private void csv(String text) {
+    for (char separator : ",;\t|".toCharArray()) {
+      var reader = new CsvReader(text, separator);
+      for (List<String> row = reader.next();
+          row != null && reader.line() <= HEADER_LINE_MAX;
+          row = reader.next()) {
+        List<String> columns = row.stream().map(UserFile::column).toList();
+        if (columns.contains("username") && columns.contains("password")) {
+          rows(reader, columns);
+          return;
+        }
+      }
+    }
+    throw ApiException.invalid(
+        "body",
+        "has no header username,password or username,password,groups in its first %d lines"
+            .formatted(HEADER_LINE_MAX));
+  }
+
+  private static String column(String title) {
+    String name = title.toLowerCase(Locale.ROOT).replaceAll("[\\h\\s_\"-]", "");
+    return name.equals("group") ? "groups" : name;
+  }
+
+  private void rows(CsvReader reader, List<String> columns) {
+    for (String name : List.of("username", "password", "groups")) {
+      if (columns.indexOf(name) != columns.lastIndexOf(name)) {
+        throw ApiException.invalid("body", "has the column %s twice in its header".formatted(name));
+      }
+    }
+    int width = width(columns);
+    for (List<String> cells = reader.next(); cells != null; cells = reader.next()) {
+      int line = reader.line();
+      if (width(cells) == 0 || cells.stream().map(UserFile::column).toList().equals(columns)) {
+        continue; // empty, or the header once more, as in files that were joined
+      }
+      String given = cell(cells, columns, "username");
+      String username = given == null ? null : given.strip();
+      if (cells.size() < width || width(cells) > width) {
+        add(
+            Line.wrong(
+                line,
+                username,
+                "has %d values, but the header has %d".formatted(cells.size(), width)));
+        continue;
+      }
+      String groups = cell(cells, columns, "groups");
+      add(
+          new Line(
+              line,
+              new ImportedUser(username, cell(cells, columns, "password"), null, split(groups)),
+              null));
+    }
+    if (reader.isOpen()) {
+      throw ApiException.invalid(
+          "body", "has an unclosed quotation mark in line %d".formatted(reader.line()));
+    }
+  }
+
+  /// The number of cells without the empty ones at the end.
+  private static int width(List<String> cells) {
+    int width = cells.size();
+    while (width > 0 && cells.get(width - 1).isBlank()) {
+      width--;
+    }
+    return width;
+  }
+
+  private static @Nullable String cell(List<String> cells, List<String> columns, String name) {
+    int at = columns.indexOf(name);
+    return at < 0 || at >= cells.size() ? null : cells.get(at);
+  }
+
+  private static @Nullable List<String> split(@Nullable String groups) {
+    return groups == null
+        ? null
+        : Arrays.stream(groups.split(";", -1))
+            .map(String::strip)
+            .filter(group -> !group.isEmpty())
+            .toList();
+  }
+}

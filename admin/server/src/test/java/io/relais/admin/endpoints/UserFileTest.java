@@ -1,0 +1,50 @@
+package io.relais.admin.endpoints;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.relais.admin.endpoints.UserFile.Format;
+import io.relais.api.ImportedUser;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UserFileTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "username,password,groups\njörg,\"a,b\",x;y\n",
+        "\uFEFFUserName;Password;Groups\r\njörg;a,b;\"x;y\"\r\n",
+        "username\tpassword\tgroups\rjörg\ta,b\tx;y\r",
+        "sep=;\nusername;password;groups\njörg;a,b;\"x;y\"",
+        "username,password,groups,\njörg,\"a,b\",x;y,\n",
+        "room,User name,password,note,group\n7, jörg ,\"a,b\",new,x;y\n",
+        "Devices of the plant;;\n;;\nusername;password;groups\n;;\n\njörg;a,b;\"x;y\"\n;;\n"
+      })
+  void a_table_gives_the_same_user_however_it_was_saved(String text) {
+    for (byte[] saved :
+        List.of(text.getBytes(UTF_8), text.replace("\uFEFF", "").getBytes(UTF_16))) {
+      assertThat(UserFile.read(saved, Format.CSV))
+          .extracting(UserFile.Line::user)
+          .containsExactly(new ImportedUser("jörg", "a,b", null, List.of("x", "y")));
+    }
+  }
+
+  @Test
+  void a_separator_within_a_password_refuses_its_line_and_shortens_no_password() {
+    assertThat(UserFile.read("username;password;\nann;a;b\n".getBytes(UTF_8), Format.CSV))
+        .extracting(UserFile.Line::problem)
+        .containsExactly("has 3 values, but the header has 2");
+  }
+
+  @Test
+  void a_password_in_another_encoding_is_not_guessed() {
+    assertThatThrownBy(
+            () -> UserFile.read("username,password\nann,tür".getBytes(ISO_8859_1), Format.CSV))
+        .hasMessageContaining("not UTF-8 text in line 2");
+  }
+}

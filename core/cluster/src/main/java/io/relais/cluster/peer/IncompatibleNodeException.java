@@ -1,0 +1,23 @@
+package io.relais.cluster.peer;
+
+import io.relais.storage.ClusterFormats;
+import java.io.IOException;
+
+/// This node and another one cannot read each other's format.
+final class IncompatibleNodeException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  private IncompatibleNodeException(String message) {
+    super(message);
+  }
+
+  /// @param node its name or address
+  static void check(String node, ClusterFormats other, ClusterFormats own)
+      throws IncompatibleNodeException {
+    if (!own.worksWith(other)) {
+      throw new IncompatibleNodeException(
+          "The node '%s' runs an incompatible version of Relais. It %s. This node %s. Go back to the version that the cluster runs, then upgrade all nodes one version at a time"
+              .formatted(node, other, own));
+    }
+  }
+}

@@ -1,0 +1,474 @@
+package io.relais.node.configuration;
+
+import static io.relais.node.tenant.TenantMembers.ALLOW_ORPHANS;
+
+import io.relais.api.ConfigurationChange;
+import io.relais.api.ConfigurationKey;
+import io.relais.api.ConfigurationPatch;
+import io.relais.api.ConfigurationResult;
+import io.relais.api.ConfigurationRevision;
+import io.relais.api.ConfigurationWarnings;
+import io.relais.api.Items;
+import io.relais.api.Json;
+import io.relais.api.Problem.FieldError;
+import io.relais.api.Role;
+import io.relais.broker.Administration;
+import io.relais.broker.control.DocumentStore;
+import io.relais.broker.control.FieldCheck;
+import io.relais.broker.control.Revisions;
+import io.relais.broker.control.SecretFields;
+import io.relais.node.declared.Declarable;
+import io.relais.node.secrets.Secrets;
+import io.relais.node.tenant.TenantMembers;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.Caller;
+import io.relais.rest.NodeAnswers;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operation;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.runtime.WebService;
+import io.relais.runtime.problem.ApiException;
+import io.relais.server.config.ConfigurationSchema;
+import io.relais.server.config.SettingSecrets;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/// API calls that show and change the configuration of a running node.
+///
+/// Owner: its lock, so there is only one change at a time.
+public final class ConfigurationEndpoints {
+  private static final String DRY_RUN = "dryRun";
+  private static final String DRY_RUN_IS = "Only report errors, or what would change";
+
+  private final RunningConfiguration running;
+  private final Administration broker;
+  private final Revisions revisions;
+  private final SettingSecrets secrets;
+  private final AuditLog audit;
+  private final Reloads reloads;
+  private final ChangeReview review;
+
+  public ConfigurationEndpoints(
+      RunningConfiguration running,
+      Administration broker,
+      ConfigurationSchema schema,
+      Secrets storedSecrets,
+      ChangeReview review,
+      AuditLog audit) {
+    this.running = running;
+    this.reloads = new Reloads(running, review);
+    this.broker = broker;
+    this.secrets = new SettingSecrets(schema);
+    this.revisions =
+        new Revisions(
+            storedSecrets.collection(
+                Revisions.COLLECTION, ConfigurationRevision.class, this::replaceSecrets));
+    this.audit = audit;
+    this.review = review;
+    broker.documentChanges().follow(Revisions.COLLECTION, this::refresh);
+  }
+
+  public Reloads reloads() {
+    return reloads;
+  }
+
+  /// Only those of the newest revision are in use.
+  private ConfigurationRevision replaceSecrets(
+      ConfigurationRevision one, SecretFields.Replacement each) {
+    boolean isOld = revisions.hasNewerThan(one.number());
+    return shown(
+        one,
+        secrets.replace(
+            Revisions.values(one), (name, secret) -> each.of(isOld ? null : name, secret)));
+  }
+
+  /// The values that the API has set, for an administrator to edit.
+  public Map<String, JsonNode> maskedValues() {
+    return secrets.masked(revisions.values());
+  }
+
+  /// A value with the stored secrets that it would keep if it were saved.
+  public JsonNode unmasked(String key, JsonNode value) {
+    return secrets
+        .usable(secrets.unmasked(Map.of(key, value), revisions.values()))
+        .getOrDefault(key, value);
+  }
+
+  /// Applies a revision that another node has stored, if this node has not done that yet.
+  public synchronized void refresh() {
+    running.follow();
+  }
+
+  public void addTo(Operations operations) {
+    operations
+        .get(
+            "/api/v1/configuration",
+            Role.OPERATOR,
+            "List every setting with its value, where the value comes from, and when changes apply")
+        .givesPageOf(ConfigurationKey.class)
+        .of(NodeScope.CHOSEN)
+        .handler(this::keys);
+    operations
+        .get("/api/v1/configuration/warnings", Role.OPERATOR, "List configuration warnings")
+        .gives(ConfigurationWarnings.class)
+        .of(NodeScope.CHOSEN)
+        .handler(unused -> new ConfigurationWarnings(review.currentWarnings()));
+    operations
+        .patch(
+            "/api/v1/configuration",
+            Role.ADMINISTRATOR,
+            "Change one or more settings; if any value is invalid, nothing changes")
+        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
+        .takes(ConfigurationPatch.class)
+        .gives(ConfigurationResult.class)
+        .editsEntries("configuration")
+        .handler(this::change);
+    operations
+        .post(
+            "/api/v1/configuration/reload",
+            Role.ADMINISTRATOR,
+            "Reload the configuration file and apply the changes")
+        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
+        .gives(ConfigurationResult.class)
+        .of(NodeScope.merged(ConfigurationResult.class, ConfigurationEndpoints::merged))
+        .changes(Operation.Change.NONE)
+        .handler(this::reload);
+    operations
+        .get(
+            "/api/v1/configuration/revisions",
+            Role.OPERATOR,
+            "List changes made through the API, newest first")
+        .givesPageOf(ConfigurationRevision.class)
+        .handler(call -> Pages.of(revisions.newestFirst(), call, id -> inList(revisions.get(id))));
+    operations
+        .get(
+            "/api/v1/configuration/revisions/{number}",
+            Role.OPERATOR,
+            "Show a change and the resulting values")
+        .gives(ConfigurationRevision.class)
+        .handler(call -> shown(revision(number(call))));
+    operations
+        .post(
+            "/api/v1/configuration/revisions/{number}/revert",
+            Role.ADMINISTRATOR,
+            "Restore the values of a revision; 0 resets all changes")
+        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
+        .gives(ConfigurationResult.class)
+        .editsEntries("configuration")
+        .handler(this::revert);
+  }
+
+  private Items<ConfigurationKey> keys(Call call) {
+    var keys = new TreeMap<String, ConfigurationKey>();
+    running.keys(call.caller().isUnbounded()).forEach(key -> keys.put(key.key(), key));
+    return Pages.of(keys.navigableKeySet(), call, keys::get);
+  }
+
+  private static @Nullable ConfigurationRevision inList(@Nullable ConfigurationRevision one) {
+    return one == null ? null : shown(one, null);
+  }
+
+  private ConfigurationRevision shown(ConfigurationRevision one) {
+    Map<String, JsonNode> values = new TreeMap<>();
+    secrets
+        .usable(Revisions.values(one))
+        .forEach((key, value) -> values.put(key, running.shown(key, value)));
+    return shown(one, values);
+  }
+
+  /// Old revisions may contain whole URLs.
+  private static ConfigurationRevision shown(
+      ConfigurationRevision one, @Nullable Map<String, JsonNode> values) {
+    List<ConfigurationChange> changes =
+        one.changes().stream()
+            .map(
+                change ->
+                    new ConfigurationChange(
+                        change.key(),
+                        shown(change.before()),
+                        shown(change.after()),
+                        change.effect()))
+            .toList();
+    return new ConfigurationRevision(
+        one.number(), one.at(), one.by(), one.address(), one.reverted(), changes, values);
+  }
+
+  private static @Nullable String shown(@Nullable String value) {
+    return value == null ? null : WebService.shown(value);
+  }
+
+  private static long number(Call call) {
+    String text = call.path("number");
+    if (!text.matches("\\d{1,18}")) {
+      throw ApiException.notFound("There is no revision '" + text + "'");
+    }
+    return Long.parseLong(text);
+  }
+
+  private ConfigurationRevision revision(long number) {
+    ConfigurationRevision found = revisions.get(number);
+    if (found == null) {
+      throw ApiException.notFound(
+          "There is no revision %d; the node keeps the newest %d"
+              .formatted(number, Revisions.KEPT_MAX));
+    }
+    return found;
+  }
+
+  // ---- changes
+
+  private synchronized ConfigurationResult change(Call call) {
+    ConfigurationPatch patch = call.body(ConfigurationPatch.class);
+    if (patch.changes() == null || patch.changes().isEmpty()) {
+      throw ApiException.invalid("changes", "is missing or empty");
+    }
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    var check = new FieldCheck();
+    patch
+        .changes()
+        .forEach(
+            (key, value) -> {
+              boolean takenBack = value == null || value.isNull();
+              if (takenBack) {
+                check.require(values.remove(key) != null, key, "was not set through the API");
+              } else {
+                check.none(key, running.problemWithSetting(key, value));
+                values.putAll(secrets.unmasked(Map.of(key, value), values));
+              }
+            });
+    check.throwIfAny();
+    mayChange(call.caller(), values);
+    patch
+        .changes()
+        .forEach(
+            (key, value) -> {
+              if (values.containsKey(key)) {
+                mayBeSet(key);
+              }
+            });
+    return set(call, values, null);
+  }
+
+  /// Sets one key for another call, which has checked the caller and the key.
+  public synchronized void put(Call call, String key, JsonNode value) {
+    mayBeSet(key);
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    values.put(key, value);
+    set(call, values, null);
+  }
+
+  /// @return false if the key is not set
+  public synchronized boolean remove(Call call, String key) {
+    mayBeSet(key);
+    Map<String, JsonNode> values = new TreeMap<>(revisions.values());
+    if (values.remove(key) == null) {
+      return false;
+    }
+    set(call, values, null);
+    return true;
+  }
+
+  /// Refuses changes that would give a key with scopes more permissions than its scope: for
+  /// secrets, authentication, and addresses of other services.
+  private void mayChange(Caller caller, Map<String, JsonNode> values) {
+    if (caller.isUnbounded()) {
+      return;
+    }
+    Map<String, JsonNode> before = revisions.values();
+    var keys = new TreeSet<>(before.keySet());
+    keys.addAll(values.keySet());
+    keys.removeIf(
+        key -> Objects.equals(before.get(key), values.get(key)) || running.isForScopes(key));
+    if (!keys.isEmpty()) {
+      throw ApiException.forbidden(
+          "%s has scopes; only an API key without scopes may change %s"
+              .formatted(caller.name(), String.join(", ", keys)));
+    }
+  }
+
+  private void mayBeSet(String key) {
+    String elsewhere = running.setElsewhere(key);
+    if (elsewhere != null) {
+      throw ApiException.conflict("%s is set in %s; change it there".formatted(key, elsewhere));
+    }
+  }
+
+  private synchronized ConfigurationResult revert(Call call) {
+    long number = number(call);
+    Map<String, JsonNode> values = number == 0 ? Map.of() : Revisions.values(revision(number));
+    mayChange(call.caller(), values);
+    return set(call, values, number);
+  }
+
+  private ConfigurationResult set(
+      Call call, Map<String, JsonNode> wanted, @Nullable Long reverted) {
+    Map<String, JsonNode> values = new TreeMap<>(wanted);
+    Map<String, JsonNode> inForce = revisions.values();
+    // Old revisions may contain keys that the API cannot set. They stay only while in force.
+    values
+        .entrySet()
+        .removeIf(
+            one ->
+                !one.getValue().equals(inForce.get(one.getKey()))
+                    && running.problemWithSetting(one.getKey(), one.getValue()) != null);
+    Prepared next = prepare(values, call.caller(), call.address(), reverted);
+    TenantMembers.Plan reviewed =
+        review.review(next.plan.configuration(), call.flag(ALLOW_ORPHANS));
+    ConfigurationRevision made = next.revision;
+    List<ConfigurationChange> changes = next.changes;
+    long last = made.number() - 1;
+    if (call.flag(DRY_RUN) || values.equals(inForce)) {
+      return told(
+          values.equals(inForce) && last > 0 ? (Long) last : null, changes, reviewed.warnings());
+    }
+    applyAndStore(next, () -> revisions.add(made, reviewed.records(), DocumentStore.of(broker)));
+    audit.note(call, side(changes, true), side(changes, false));
+    return told(made.number(), changes, reviewed.warnings());
+  }
+
+  /// A valid change that is neither applied nor stored.
+  ///
+  /// @param changes all of them; the revision may have fewer
+  record Prepared(
+      RunningConfiguration.Plan plan,
+      List<ConfigurationChange> changes,
+      ConfigurationRevision revision) {}
+
+  Prepared prepare(
+      Map<String, JsonNode> values, Caller by, String address, @Nullable Long reverted) {
+    int bytes = Json.MAPPER.writeValueAsBytes(values).length;
+    if (bytes > Revisions.VALUES_BYTES_MAX) {
+      throw ApiException.invalid(
+          "changes",
+          "all values that are set through the API would take %d bytes, but the limit is %d"
+              .formatted(bytes, Revisions.VALUES_BYTES_MAX));
+    }
+    ConfigurationRevision newest = revisions.newest();
+    long number = newest == null ? 1 : newest.number() + 1;
+    RunningConfiguration.Plan plan = fit(() -> running.plan(number, values));
+    List<ConfigurationChange> changes =
+        Stream.concat(plan.changes().stream(), secrets.changes(revisions.values(), values).stream())
+            .toList();
+    return new Prepared(
+        plan,
+        changes,
+        new ConfigurationRevision(
+            number,
+            broker.store().calendar().now(),
+            by.name(),
+            address,
+            reverted,
+            Revisions.shortened(changes),
+            values));
+  }
+
+  synchronized void applyAndStore(Prepared next, Runnable storing) {
+    apply(next.plan);
+    try {
+      storing.run();
+    } catch (ApiException notKept) {
+      ConfigurationRevision holds = revisions.newest();
+      apply(
+          fit(
+              () ->
+                  holds == null
+                      ? running.plan(0, Map.of())
+                      : running.plan(holds.number(), Revisions.values(holds))));
+      throw notKept;
+    }
+  }
+
+  ChangeReview review() {
+    return review;
+  }
+
+  public Declarable declarable() {
+    return new DeclaredConfiguration(this, running, revisions, secrets, DocumentStore.of(broker));
+  }
+
+  private synchronized ConfigurationResult reload(Call call) {
+    if (call.flag(DRY_RUN)) {
+      RunningConfiguration.Plan plan = fit(running::reload);
+      return told(
+          null,
+          plan.changes(),
+          review.review(plan.configuration(), call.flag(ALLOW_ORPHANS)).warnings());
+    }
+    RunningConfiguration.Plan plan;
+    List<String> warnings;
+    try {
+      plan = fit(running::reload);
+      warnings = review.review(plan.configuration(), call.flag(ALLOW_ORPHANS)).warnings();
+      apply(plan);
+    } catch (ApiException e) {
+      reloads.onFailed(String.valueOf(e.getMessage()));
+      throw e;
+    }
+    reloads.onApplied(warnings);
+    audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
+    return told(null, plan.changes(), warnings);
+  }
+
+  static ConfigurationResult told(
+      @Nullable Long revision, List<ConfigurationChange> changes, List<String> warnings) {
+    return new ConfigurationResult(
+        revision,
+        changes,
+        changes.stream()
+            .filter(change -> change.effect().equals("restart"))
+            .map(ConfigurationChange::key)
+            .toList(),
+        null,
+        warnings);
+  }
+
+  private static Map<String, @Nullable String> side(
+      List<ConfigurationChange> changes, boolean before) {
+    Map<String, @Nullable String> side = new TreeMap<>();
+    changes.forEach(change -> side.put(change.key(), before ? change.before() : change.after()));
+    return side;
+  }
+
+  private interface Planning {
+    RunningConfiguration.Plan make() throws RunningConfiguration.ConfigRejectedException;
+  }
+
+  private static RunningConfiguration.Plan fit(Planning planning) {
+    try {
+      return planning.make();
+    } catch (RunningConfiguration.ConfigRejectedException e) {
+      List<FieldError> errors = new ArrayList<>(e.errors());
+      throw ApiException.invalid(errors);
+    }
+  }
+
+  private static void apply(RunningConfiguration.Plan plan) {
+    try {
+      plan.apply();
+    } catch (IOException e) {
+      throw ApiException.conflict("Nothing was changed: " + e.getMessage());
+    }
+  }
+
+  private static ConfigurationResult merged(NodeAnswers<ConfigurationResult> parts) {
+    return new ConfigurationResult(
+        null,
+        parts.answers().stream().flatMap(part -> part.changes().stream()).distinct().toList(),
+        parts.answers().stream().flatMap(part -> part.restart().stream()).distinct().toList(),
+        parts.missing(),
+        parts.answers().stream().flatMap(part -> part.warnings().stream()).distinct().toList());
+  }
+}

@@ -1,0 +1,85 @@
+package io.relais.node.feature;
+
+import io.relais.api.Items;
+import io.relais.api.Role;
+import io.relais.api.Skipping;
+import io.relais.api.UnreadMessage;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Payloads;
+import io.relais.runtime.problem.ApiException;
+import io.relais.telemetry.Failures;
+import io.relais.telemetry.RuleErrors;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// API calls for the messages that something cannot deliver.
+///
+/// @param kind its word in paths and messages, like `sink`
+/// @param byName gives null if there is none of this name
+public record FailureEndpoints(
+    String kind, NodeScope scope, Function<String, @Nullable Failures> byName) {
+  private static final int SKIPS_MAX = 1_000_000;
+
+  public void addListTo(Operations operations) {
+    operations
+        .get(
+            "/api/v1/%ss/{name}/failures".formatted(kind),
+            Role.OPERATOR,
+            "List the most recent messages that a %s gave up on".formatted(kind))
+        .givesPageOf(UnreadMessage.class)
+        .of(scope)
+        .handler(call -> toApi(failures(call).last()));
+  }
+
+  /// The list, and the call that skips.
+  public void addTo(Operations operations, AuditLog audit) {
+    addListTo(operations);
+    operations
+        .post(
+            "/api/v1/%ss/{name}/skip".formatted(kind),
+            Role.OPERATOR,
+            "Drop the message that is blocking a %s, if it fails again".formatted(kind))
+        .query("count", Integer.class, "How many such messages to drop. Default: 1")
+        .gives(Skipping.class)
+        .of(scope)
+        .handler(call -> skip(call, audit));
+  }
+
+  private Failures failures(Call call) {
+    Failures found = byName.apply(call.path("name"));
+    if (found == null) {
+      throw ApiException.notFound("There is no %s '%s'".formatted(kind, call.path("name")));
+    }
+    return found;
+  }
+
+  private Skipping skip(Call call, AuditLog audit) {
+    int count = call.number("count", 1, 1, SKIPS_MAX);
+    if (!failures(call).skip(count)) {
+      throw ApiException.conflict(
+          "No message is blocking the %s '%s'".formatted(kind, call.path("name")));
+    }
+    var skipping = new Skipping(count);
+    audit.note(call, null, skipping);
+    return skipping;
+  }
+
+  public static Items<UnreadMessage> toApi(List<RuleErrors.Unread> messages) {
+    return new Items<>(messages.stream().map(FailureEndpoints::toApi).toList(), null);
+  }
+
+  private static UnreadMessage toApi(RuleErrors.Unread message) {
+    var payload = Payloads.tell(message.payload());
+    return new UnreadMessage(
+        message.time(),
+        message.topic(),
+        payload.payload(),
+        payload.encoding(),
+        message.reason(),
+        message.detail());
+  }
+}

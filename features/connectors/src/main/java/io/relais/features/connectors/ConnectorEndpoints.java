@@ -1,0 +1,115 @@
+package io.relais.features.connectors;
+
+import io.relais.api.ConnectorState;
+import io.relais.api.Items;
+import io.relais.api.Role;
+import io.relais.api.SinkCheck;
+import io.relais.broker.Broker;
+import io.relais.broker.control.BrokerAnswers;
+import io.relais.cluster.Store;
+import io.relais.connectors.Connector;
+import io.relais.connectors.ConnectorStatus;
+import io.relais.connectors.Connectors;
+import io.relais.node.configuration.RunningConfiguration;
+import io.relais.node.feature.FailureEndpoints;
+import io.relais.node.feature.Probe;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.runtime.Clock;
+import io.relais.runtime.problem.ApiException;
+import io.relais.storage.KeptSession;
+import io.relais.telemetry.LastError;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// API calls that show how bridges and sources are doing. In a cluster the leader answers, because
+/// it runs them.
+record ConnectorEndpoints(
+    Connectors connectors,
+    Store store,
+    RunningConfiguration configuration,
+    AuditLog audit,
+    Clock clock) {
+
+  void addTo(Operations operations) {
+    operations
+        .get(
+            "/api/v1/bridges",
+            Role.VIEWER,
+            "List the bridges to other MQTT brokers with their counters")
+        .givesPageOf(ConnectorState.class)
+        .of(NodeScope.leader(store))
+        .handler(
+            unused ->
+                list(
+                    Connector.Kind.BRIDGE, "bridges.", BrokerAnswers.await(connectors.sessions())));
+    operations
+        .get(
+            "/api/v1/sources",
+            Role.VIEWER,
+            "List Kafka, RabbitMQ and Redis sources with their counters")
+        .givesPageOf(ConnectorState.class)
+        .of(NodeScope.leader(store))
+        .handler(unused -> list(Connector.Kind.SOURCE, "telemetry.sources.", Map.of()));
+    operations
+        .post(
+            "/api/v1/bridges/{name}/test",
+            Role.OPERATOR,
+            "Check the address and credentials of a bridge, unless it is connected")
+        .readOnly()
+        .gives(SinkCheck.class)
+        .of(NodeScope.leader(store))
+        .handler(this::testBridge);
+    failures(Connector.Kind.SOURCE).addListTo(operations);
+    failures(Connector.Kind.BRIDGE).addTo(operations, audit);
+  }
+
+  private FailureEndpoints failures(Connector.Kind kind) {
+    return new FailureEndpoints(
+        kind.word(),
+        NodeScope.leader(store),
+        name -> connectors.failures(new Connector.Id(kind, name)));
+  }
+
+  private SinkCheck testBridge(Call call) {
+    Connector.Settings bridge = configuration.configuration().bridges().get(call.path("name"));
+    if (bridge == null) {
+      throw ApiException.notFound("There is no bridge '" + call.path("name") + "'");
+    }
+    // Some brokers allow a user only one connection, so a second one would end that of the bridge.
+    var id = new Connector.Id(Connector.Kind.BRIDGE, call.path("name"));
+    boolean isConnected =
+        connectors.all().stream().anyMatch(one -> one.id().equals(id) && one.connected());
+    return Probe.timed(clock, () -> isConnected ? "The bridge is connected" : bridge.test());
+  }
+
+  private Items<ConnectorState> list(
+      Connector.Kind kind, String section, Map<String, KeptSession> sessions) {
+    return new Items<>(
+        connectors.all().stream()
+            .filter(one -> one.id().kind() == kind)
+            .map(one -> state(one, section, sessions.get(Broker.BRIDGE_PREFIX + one.id().name())))
+            .toList(),
+        null);
+  }
+
+  private ConnectorState state(ConnectorStatus one, String section, @Nullable KeptSession session) {
+    LastError error = one.lastError();
+    return new ConnectorState(
+        one.id().name(),
+        one.type(),
+        one.address(),
+        configuration.setElsewhere(section + one.id().name()),
+        one.connected(),
+        one.problem() != null,
+        one.received(),
+        one.sent(),
+        one.rejected(),
+        session == null ? 0 : session.queuedMessages(),
+        error == null ? null : error.message(),
+        error == null ? null : error.at(),
+        store.node());
+  }
+}

@@ -1,0 +1,172 @@
+package io.relais.features.telemetry;
+
+import static java.util.Objects.requireNonNull;
+
+import io.relais.api.Items;
+import io.relais.api.Role;
+import io.relais.api.SinkCheck;
+import io.relais.api.TelemetryRule;
+import io.relais.api.TelemetrySink;
+import io.relais.api.UnreadMessage;
+import io.relais.cluster.ClusterView;
+import io.relais.cluster.Store;
+import io.relais.features.telemetry.stream.RuleStatus;
+import io.relais.features.telemetry.stream.SinkStatus;
+import io.relais.features.telemetry.stream.Telemetry;
+import io.relais.node.configuration.RunningConfiguration;
+import io.relais.node.feature.FailureEndpoints;
+import io.relais.node.feature.Probe;
+import io.relais.rest.AuditLog;
+import io.relais.rest.Call;
+import io.relais.rest.NodeScope;
+import io.relais.rest.Operations;
+import io.relais.rest.Pages;
+import io.relais.runtime.Clock;
+import io.relais.runtime.problem.ApiException;
+import io.relais.telemetry.LastError;
+import io.relais.telemetry.rule.NamedFilter;
+import io.relais.telemetry.rule.Rule;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// API calls that show how telemetry rules and sinks are doing. In a cluster the leader answers,
+/// because it writes to all sinks. Only the histories are listed by each node.
+record TelemetryEndpoints(
+    Telemetry telemetry,
+    Store store,
+    RunningConfiguration configuration,
+    AuditLog audit,
+    Clock clock) {
+
+  void addTo(Operations operations) {
+    NodeScope leader = NodeScope.leader(store);
+    operations
+        .get("/api/v1/rules", Role.VIEWER, "List data rules with their counters")
+        .query("name", String.class, "Only the rule with this name")
+        .query("topic", String.class, "Only rules that read this topic")
+        .givesPageOf(TelemetryRule.class)
+        .of(leader)
+        .handler(this::rules);
+    operations
+        .get(
+            "/api/v1/rules/{name}/failures",
+            Role.OPERATOR,
+            "List the last five messages that a data rule could not read")
+        .givesPageOf(UnreadMessage.class)
+        .of(leader)
+        .handler(this::failures);
+    operations
+        .get(
+            "/api/v1/sinks",
+            Role.VIEWER,
+            "List the history and the other sinks with their counters")
+        .givesPageOf(TelemetrySink.class)
+        .of(NodeScope.listed(TelemetrySink.class, (all, unused) -> onceEach(all)))
+        .handler(unused -> sinks());
+    operations
+        .post(
+            "/api/v1/sinks/{name}/test",
+            Role.OPERATOR,
+            "Check the address and credentials of a sink, without writing a point")
+        .readOnly()
+        .gives(SinkCheck.class)
+        .of(leader)
+        .handler(this::test);
+    new FailureEndpoints("sink", leader, telemetry::failures).addTo(operations, audit);
+  }
+
+  private Items<TelemetrySink> sinks() {
+    telemetry.flushAll(unused -> true);
+    return new Items<>(telemetry.sinks().stream().map(this::told).toList(), null);
+  }
+
+  private Items<TelemetryRule> rules(Call call) {
+    telemetry.flushAll(unused -> true);
+    var all = new TreeMap<String, RuleStatus>();
+    telemetry.rules().forEach(one -> all.put(one.rule().name(), one));
+    String name = call.query("name");
+    String topic = call.query("topic");
+    all.values()
+        .removeIf(
+            one ->
+                (name != null && !one.rule().name().equals(name))
+                    || (topic != null && !NamedFilter.of(one.rule()).matches(topic)));
+    return Pages.of(all.navigableKeySet(), call, key -> told(requireNonNull(all.get(key))));
+  }
+
+  private TelemetryRule told(RuleStatus one) {
+    String name = one.rule().name();
+    LastError error = one.errors().last();
+    return new TelemetryRule(
+        name,
+        RuleDefinitions.of(one.rule()),
+        configuration.setElsewhere("telemetry.rules." + name),
+        one.received(),
+        one.written(),
+        one.failed(),
+        one.backlog(),
+        one.backlogBytes(),
+        one.lost(),
+        one.errors().counts(),
+        error == null ? null : error.message(),
+        error == null ? null : error.at(),
+        one.rule().republish() == null ? null : one.republished());
+  }
+
+  private Items<UnreadMessage> failures(Call call) {
+    String name = call.path("name");
+    telemetry.flushAll(name::equals);
+    RuleStatus rule =
+        telemetry.rules().stream()
+            .filter(one -> one.rule().name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> ApiException.notFound("There is no data rule '" + name + "'"));
+    return FailureEndpoints.toApi(rule.errors().unread());
+  }
+
+  private TelemetrySink told(SinkStatus one) {
+    LastError error = one.lastError();
+    return new TelemetrySink(
+        one.name(),
+        one.type(),
+        one.address(),
+        configuration.setElsewhere("telemetry.sinks." + one.name()),
+        one.rules(),
+        one.failing(),
+        one.received(),
+        one.written(),
+        one.rejected(),
+        one.backlog(),
+        one.lost(),
+        error == null ? null : error.message(),
+        error == null ? null : error.at(),
+        store.node());
+  }
+
+  /// All histories, and the other sinks as the leader sees them.
+  private List<TelemetrySink> onceEach(List<TelemetrySink> all) {
+    ClusterView cluster = store.cluster();
+    String leader = cluster == null ? null : cluster.leader();
+    Map<String, TelemetrySink> chosen = new TreeMap<>();
+    for (TelemetrySink one : all) {
+      chosen.merge(
+          one.name().equals(Rule.HISTORY) ? " " + one.node() : one.name(),
+          one,
+          (first, next) -> next.node().equals(leader) ? next : first);
+    }
+    return List.copyOf(chosen.values());
+  }
+
+  private SinkCheck test(Call call) {
+    return Probe.timed(
+        clock,
+        () -> {
+          String detail = telemetry.test(call.path("name"));
+          if (detail == null) {
+            throw ApiException.notFound("There is no sink '" + call.path("name") + "'");
+          }
+          return detail;
+        });
+  }
+}
