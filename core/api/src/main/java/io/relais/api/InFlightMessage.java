@@ -2,11 +2,20 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// A message that a client was sent and has not acknowledged to the end.
+/// A QoS 1 or 2 message that was sent to a client and is not fully acknowledged yet. Listed by `GET
+/// /api/v1/clients/{clientId}/in-flight`.
 ///
-/// @param state `sent`: PUBACK or PUBREC is missing; `released`: PUBCOMP is
-/// @param topic null: it is not known
-/// @param stuck whether it has waited for 30 seconds, or the client has acknowledged 100 later ones
+/// @param sequence The message's sequence number in the session. In a persistent session, it is
+///   also the message's sequence number in the queue.
+/// @param packetId The MQTT packet identifier.
+/// @param qos The QoS with which the message was sent: 1 or 2.
+/// @param state The delivery state: `sent` (waiting for PUBACK or PUBREC) or `released` (waiting
+///   for PUBCOMP).
+/// @param topic The topic, which may be truncated if it is longer than 256 characters. Null if the
+///   node no longer knows the topic.
+/// @param payloadBytes The size of the payload, in bytes.
+/// @param stuck Whether the message has been waiting for at least 30 seconds, or the client has
+///   acknowledged at least 100 later messages.
 public record InFlightMessage(
     long sequence,
     int packetId,
@@ -15,7 +24,8 @@ public record InFlightMessage(
     @Nullable String topic,
     int payloadBytes,
     boolean stuck) {
-  /// As in release 1.0.0.
+  /// Creates a message that is not stuck and has a payload size of 0, for programs written for
+  /// earlier releases.
   public InFlightMessage(
       long sequence, int packetId, int qos, String state, @Nullable String topic) {
     this(sequence, packetId, qos, state, topic, 0, false);

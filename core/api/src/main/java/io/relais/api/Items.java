@@ -4,11 +4,15 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A page of a list.
+/// One page of a list. List endpoints accept the query parameters `limit` (default 100, maximum
+/// 1,000) and `cursor`.
 ///
-/// @param next to give as `cursor`; null: this is the last page
-/// @param missing nodes of the cluster that did not answer, so their items are not in the list;
-///   null: none
+/// @param <T> The type of the items.
+/// @param items The items on this page.
+/// @param next The cursor of the next page. Pass it as the `cursor` query parameter. Null if this
+///   is the last page.
+/// @param missing The cluster nodes that did not respond, and whose items are therefore not
+///   included. Null if all nodes responded.
 public record Items<T>(
     List<T> items,
     @Nullable String next,
@@ -18,6 +22,7 @@ public record Items<T>(
     missing = missing == null ? null : List.copyOf(missing);
   }
 
+  /// Creates a page with no missing nodes.
   public Items(List<T> items, @Nullable String next) {
     this(items, next, null);
   }

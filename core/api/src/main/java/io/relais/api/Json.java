@@ -7,10 +7,12 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// How all of the API is written and read: times as ISO 8601 in UTC, unknown fields refused.
+/// The JSON settings of the REST API.
 public final class Json {
   private static final int DEPTH_MAX = 32;
 
+  /// The mapper that reads and writes the API's records. It writes times as ISO 8601 strings in
+  /// UTC. It rejects unknown properties, trailing content, and nesting deeper than 32 levels.
   public static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()

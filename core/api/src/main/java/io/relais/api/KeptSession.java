@@ -3,13 +3,19 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A session that outlives its connection.
+/// A persistent MQTT session, which outlives its connection. Listed by `GET /api/v1/sessions`.
 ///
-/// @param expirySeconds after the connection ends; null: never
-/// @param endsAt null: not as long as the client is connected, or never
-/// @param queuedMessages with those in flight
-/// @param will whether a will waits
-/// @param node to which the client is connected; null: it is offline
+/// @param clientId The client ID.
+/// @param connected Whether the client is connected to any node.
+/// @param expirySeconds How long the session outlives its connection, in seconds. Null if it never
+///   expires.
+/// @param endsAt When the session expires unless the client reconnects. Null if the client is
+///   connected, or if the session never expires.
+/// @param subscriptions The number of subscriptions.
+/// @param queuedMessages The number of queued messages, including messages in flight.
+/// @param queuedBytes The total size of the queued messages, in bytes.
+/// @param will Whether the session has a will message that has not been published yet.
+/// @param node The node that the client is connected to. Null if the client is offline.
 public record KeptSession(
     String clientId,
     boolean connected,
@@ -20,7 +26,7 @@ public record KeptSession(
     long queuedBytes,
     boolean will,
     @Nullable String node) {
-  /// As in release 5b12257.
+  /// Creates a session without a node, for programs written for earlier releases.
   public KeptSession(
       String clientId,
       boolean connected,

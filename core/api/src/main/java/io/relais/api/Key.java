@@ -5,14 +5,27 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A key for programs, which takes the place of a session's token.
+/// An API key, which a program sends as its bearer token instead of signing in. Created by `POST
+/// /api/v1/keys`, and listed by `GET /api/v1/keys`.
 ///
-/// @param id made by the server
-/// @param key in the answer to its making only: nobody can read it again
-/// @param expiresAt null: never
-/// @param scopes that it is bounded to, like `clients:read`; null: its role alone counts
-/// @param lastUsedAt may be up to ten minutes early; null: no use is known
-/// @param createdBy `account:NAME` or `key:ID`; null for a key from before version 1.1
+/// @param id The ID of the API key, which the server generates. Never null in a response, and must
+///   be null or omitted in a request.
+/// @param name A descriptive name, up to 1,024 bytes. Required in a request, and never null in a
+///   response.
+/// @param role The role that the API key has. Required in a request, and never null in a response.
+/// @param key The secret to send as the bearer token. It is returned only when the API key is
+///   created, and cannot be retrieved later. Null in all other responses, and must be null or
+///   omitted in a request.
+/// @param createdAt When the API key was created. Ignored in a request, and never null in a
+///   response.
+/// @param expiresAt When the API key expires. If null or omitted, it never expires. An API key that
+///   has an expiry can only create keys that expire no later.
+/// @param scopes The scopes that restrict the API key further than its role, such as
+///   `clients:read`. The list cannot be empty. If null or omitted, only the role applies.
+/// @param lastUsedAt When the API key was last used. The value can be up to ten minutes earlier
+///   than the actual last use. Null if no use is known. Ignored in a request.
+/// @param createdBy Who created the API key: `account:NAME` or `key:ID`. Null if it was created
+///   before version 1.1. Ignored in a request.
 public record Key(
     @Nullable String id,
     @Nullable String name,
@@ -23,7 +36,7 @@ public record Key(
     @Nullable List<String> scopes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Instant lastUsedAt,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String createdBy) {
-  /// As in release 1.0.0.
+  /// Creates an API key without a creator, for programs written for earlier releases.
   public Key(
       @Nullable String id,
       @Nullable String name,
@@ -36,6 +49,7 @@ public record Key(
     this(id, name, role, key, createdAt, expiresAt, scopes, lastUsedAt, null);
   }
 
+  /// Creates an API key without a time of last use and without a creator.
   public Key(
       @Nullable String id,
       @Nullable String name,
@@ -47,6 +61,7 @@ public record Key(
     this(id, name, role, key, createdAt, expiresAt, scopes, null);
   }
 
+  /// Returns a string with only the ID and the role, so that logs never contain the secret.
   @Override
   public String toString() {
     return "Key[%s, %s]".formatted(id, role);

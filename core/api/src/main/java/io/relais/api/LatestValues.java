@@ -5,8 +5,17 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// The newest value of each field of a series.
+/// The latest value of each field of a series in the history. Listed by `GET
+/// /api/v1/history/latest`.
+///
+/// @param measurement The name of the measurement, which is also the name of its data rule.
+/// @param tags The tags that identify the series, by tag name.
+/// @param values The latest value of each field.
 public record LatestValues(String measurement, Map<String, String> tags, List<Reading> values) {
-  /// @param value a number, or the first 100 characters of a text
+  /// The latest value of one field.
+  ///
+  /// @param field The name of the field.
+  /// @param value The value: a number, or a string truncated to 100 characters.
+  /// @param time The timestamp of the value.
   public record Reading(String field, JsonNode value, Instant time) {}
 }

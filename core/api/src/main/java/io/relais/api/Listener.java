@@ -4,17 +4,28 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A listener for MQTT.
+/// An MQTT listener on one node. Listed by `GET /api/v1/listeners`.
 ///
-/// @param transport `tcp`, `tls`, `websocket`, `secure-websocket` or `unix`
-/// @param bind as configured
-/// @param address with the port that it has
-/// @param allowLocalAnonymous whether clients on loopback need no user name
-/// @param connections that came by it and are open, also those whose client is not known yet
-/// @param certificate null without TLS
-/// @param hosts if it listens on all addresses: those that devices can use, the most likely first
-/// @param path for WebSocket, unless the name ends with it
-/// @param allowRemoteAnonymous whether clients of a proxy or of other machines need no user name
+/// @param name The name used in access rules, logs and metrics. Unless a name is configured, it is
+///   the listener's URL, such as `tcp://127.0.0.1:1883`.
+/// @param transport The transport: `tcp`, `tls`, `websocket`, `secure-websocket` or `unix`.
+/// @param bind The configured address as `HOST:PORT`, or the path of the Unix socket.
+/// @param address The address that the listener is bound to, with the actual port even if port 0
+///   was configured. For a Unix socket, its path.
+/// @param allowAnonymous Whether the listener's `allow-anonymous` setting is on.
+///   `allowLocalAnonymous` and `allowRemoteAnonymous` show which clients can connect without a user
+///   name.
+/// @param allowLocalAnonymous Whether clients that connect over loopback need no user name.
+/// @param connections The number of open connections on this listener, including connections whose
+///   client is not identified yet.
+/// @param certificate The listener's TLS certificate. Null if the listener does not use TLS.
+/// @param hosts The IP addresses of the machine that devices can connect to, with the most likely
+///   address first. Null if the listener is not bound to all addresses.
+/// @param node The node that runs the listener.
+/// @param path The URL path of a WebSocket listener. Null if the listener does not use WebSocket,
+///   or if `name` already ends with the path.
+/// @param allowRemoteAnonymous Whether clients that connect from other machines or through a proxy
+///   need no user name.
 public record Listener(
     String name,
     String transport,
@@ -28,7 +39,8 @@ public record Listener(
     String node,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String path,
     boolean allowRemoteAnonymous) {
-  /// As in release 1.0.0.
+  /// Creates a listener whose `allowRemoteAnonymous` equals `allowAnonymous`, for programs written
+  /// for earlier releases.
   public Listener(
       String name,
       String transport,
@@ -56,6 +68,7 @@ public record Listener(
         allowAnonymous);
   }
 
+  /// Creates a listener without a path, whose `allowRemoteAnonymous` equals `allowAnonymous`.
   public Listener(
       String name,
       String transport,
@@ -81,7 +94,9 @@ public record Listener(
         null);
   }
 
-  /// As in release 5b12257.
+  /// Creates a listener without a certificate, hosts or path, for programs written for earlier
+  /// releases. `node` is empty, `allowLocalAnonymous` is false, and `allowRemoteAnonymous` equals
+  /// `allowAnonymous`.
   public Listener(
       String name,
       String transport,

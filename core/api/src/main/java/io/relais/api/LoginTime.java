@@ -1,8 +1,10 @@
 package io.relais.api;
 
-/// How long this node needs to check the passwords of all users once, as after a restart.
+/// An estimate of how long one node needs to check every MQTT user's password once, as when all
+/// clients reconnect after a restart. Returned by `GET /api/v1/users/login-time`.
 ///
-/// @param users those in the store and in `authentication.password-file`
-/// @param slowUsers those with a slow hash, like Argon2id
-/// @param seconds an estimate from the latest checks. It leaves out TLS and the sessions
+/// @param users The number of users in the store and in `authentication.password-file`.
+/// @param slowUsers The number of users with a slow password hash, such as Argon2id.
+/// @param seconds The estimated time, in seconds, based on the most recent password checks. It
+///   excludes TLS handshakes and session setup.
 public record LoginTime(int users, int slowUsers, long seconds) {}

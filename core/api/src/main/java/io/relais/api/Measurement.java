@@ -2,10 +2,13 @@ package io.relais.api;
 
 import java.util.List;
 
-/// What the history has of one rule.
+/// The data that the history holds for one data rule. Listed by `GET /api/v1/history/measurements`.
 ///
-/// @param tags the names of the tags
-/// @param fields the fields that have numbers
-/// @param textFields the fields that have texts. A field can have both
+/// @param name The name of the measurement, which is also the name of its data rule.
+/// @param tags The names of the tags.
+/// @param fields The names of the fields that have numeric values.
+/// @param textFields The names of the fields that have string values. A field with both numbers and
+///   strings also appears in `fields`.
+/// @param series The number of series.
 public record Measurement(
     String name, List<String> tags, List<String> fields, List<String> textFields, int series) {}

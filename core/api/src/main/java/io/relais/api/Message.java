@@ -6,13 +6,23 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A message as `GET /api/v1/subscribe` gives it.
+/// An MQTT message, as `GET /api/v1/subscribe` streams it in a server-sent `message` event.
 ///
-/// @param encoding `text` where the payload is UTF-8, else `base64`
-/// @param time at which it came
-/// @param clientId of the publisher; null: the broker itself, or a caller of the API
-/// @param decoded a binary payload as JSON, if the caller has asked for that
-/// @param format from which it was decoded
+/// @param topic The topic.
+/// @param payload The payload, encoded as `encoding` specifies.
+/// @param encoding The encoding of `payload`: `text` if the payload is valid UTF-8, otherwise
+///   `base64`.
+/// @param qos The QoS of the message (0, 1 or 2), capped at the `qos` query parameter.
+/// @param retain Whether this is a stored retained message, sent at the start of the stream. False
+///   for new messages, even if they were published with the RETAIN flag.
+/// @param time When the stream received the message. For a retained message, when it was stored.
+/// @param clientId The publisher's client ID. Null if the message was published by the broker
+///   itself or through the API.
+/// @param decoded A binary payload, decoded to a string of JSON. Null unless the request has
+///   `decode=true` and Relais can decode the payload.
+/// @param format The format that `decoded` was decoded from, such as `cbor`, `msgpack`, `protobuf`
+///   or `sparkplug`. Null if the payload was not decoded.
+/// @param properties The MQTT 5 properties. Null if the message has none.
 public record Message(
     String topic,
     String payload,
@@ -24,6 +34,7 @@ public record Message(
     @JsonInclude(NON_NULL) @Nullable String decoded,
     @JsonInclude(NON_NULL) @Nullable String format,
     @JsonInclude(NON_NULL) PublishRequest.@Nullable Properties properties) {
+  /// Creates a message without a decoded payload and without properties.
   public Message(
       String topic,
       String payload,
@@ -35,7 +46,8 @@ public record Message(
     this(topic, payload, encoding, qos, retain, time, clientId, null, null, null);
   }
 
-  /// As in release 5b12257.
+  /// Creates a message without a publisher, a decoded payload or properties, for programs written
+  /// for earlier releases.
   public Message(
       String topic, String payload, Encoding encoding, int qos, boolean retain, Instant time) {
     this(topic, payload, encoding, qos, retain, time, null, null, null, null);

@@ -1,10 +1,14 @@
 package io.relais.api;
 
-/// A queue that clients read with `$queue/<name>/<filter>`.
+/// A work queue that clients consume by subscribing to `$queue/<name>/<filter>`. Listed by `GET
+/// /api/v1/queues`.
 ///
-/// @param messages waiting in the queue. It can include some that a consumer has not acknowledged
-///   yet
-/// @param consumers connected to any node
-/// @param configured whether it is in `queues` of the configuration
+/// @param name The name of the queue. A queue is identified by its name and filter together.
+/// @param filter The topic filter that selects the queue's messages.
+/// @param messages The number of messages in the queue. It can include messages that a consumer has
+///   not acknowledged yet.
+/// @param bytes The total size of the messages in the queue, in bytes.
+/// @param consumers The number of connected consumers, on all nodes.
+/// @param configured Whether the queue is defined in the `queues` section of the configuration.
 public record NamedQueue(
     String name, String filter, int messages, long bytes, int consumers, boolean configured) {}

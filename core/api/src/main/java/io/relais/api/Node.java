@@ -2,21 +2,45 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// A node.
+/// The status of a cluster member or of a single node. Listed by `GET /api/v1/nodes`.
 ///
-/// @param version null: the node does not answer, or has not joined the cluster yet
-/// @param state `ready`, `starting`, `no-quorum`, `draining` or `gone` (it does not answer)
-/// @param role `single`, `leader`, `follower` or `learner` (it does not vote, because it still
-///   copies the state or was added as non-voting)
-/// @param address where it is reached by other nodes; of a single node where its API is
-/// @param lag how many log entries the node has not applied yet; null: it does not answer
-/// @param leaderChanges how often the node has seen a new leader since it started. Null, like the
-///   figures after it: the node does not answer, or has not measured it
-/// @param replicationMillisP99 how long changes of this node took in the last 10 s until a majority
-///   had them and the node had applied them
-/// @param log where the cluster's log is; null: the nodes keep it themselves
-/// @param diskFreeBytes on the disk of the data directory. Also null if the store is in memory
-/// @param upgradePending whether all nodes run a new version, and the upgrade is not finalized
+/// @param id The node's ID, from its `node.id` setting.
+/// @param version The Relais version that the node runs. Null if the node is unreachable or has not
+///   joined the cluster yet.
+/// @param state The node's state: `ready`, `starting` (which includes catching up with the
+///   cluster), `no-quorum`, `draining` or `gone` (unreachable).
+/// @param role The node's role: `single`, `leader`, `follower` or `learner`. A learner does not
+///   vote, because it is still copying the state or was added as non-voting.
+/// @param address The address at which other nodes reach the node. For a single node, the address
+///   of its API. Null if the address is unknown.
+/// @param connections The number of clients connected to the node, or 0 if the node is unreachable.
+/// @param uptimeSeconds The time since the node started, in seconds, or 0 if the node is
+///   unreachable.
+/// @param lag The number of committed log entries that the node has not applied yet. Null if the
+///   node is unreachable or has not joined the cluster yet.
+/// @param leaderChanges The number of leader changes that the node has seen since it started. Null
+///   if the node is unreachable, is a single node, or has not measured this yet.
+/// @param replicationMillisP99 The 99th percentile of the time until a change from this node was
+///   stored by a majority and applied by the node, in milliseconds, over the last 10 seconds. Null
+///   if the node is unreachable, is a single node, or has not measured this yet.
+/// @param messagesReceivedPerSecond The messages that the node received per second, averaged over
+///   the last 5 seconds. Null if the node is unreachable or has not measured this yet.
+/// @param messagesSentPerSecond The messages that the node sent per second, averaged over the last
+///   5 seconds. Null if the node is unreachable or has not measured this yet.
+/// @param cpuPercent The CPU usage of the node's process, from 0 to 100 percent of all processors
+///   available to it. Null if the node is unreachable or has not measured this.
+/// @param log The address of the external log that the cluster uses. Null if the nodes keep the log
+///   themselves, or if the node is unreachable or is a single node.
+/// @param heapUsedBytes The Java heap in use, in bytes. Null if the node is unreachable or has not
+///   measured this yet.
+/// @param heapMaxBytes The maximum size of the Java heap, in bytes. Null if the node is unreachable
+///   or has not measured this yet.
+/// @param diskFreeBytes The free space on the disk of the data directory, in bytes. Null if the
+///   store is in memory, or if the node is unreachable or has not measured this yet.
+/// @param diskTotalBytes The total size of the disk of the data directory, in bytes. Null if the
+///   store is in memory, or if the node is unreachable or has not measured this yet.
+/// @param upgradePending Whether all nodes run a new version, but the upgrade is not finalized yet.
+///   Null if the node is unreachable or has not joined the cluster yet.
 public record Node(
     String id,
     @Nullable String version,
@@ -38,6 +62,8 @@ public record Node(
     @Nullable Long diskTotalBytes,
     @Nullable Boolean upgradePending) {
 
+  /// Creates a node without memory and disk figures or upgrade status, for programs written for
+  /// earlier releases.
   public Node(
       String id,
       @Nullable String version,
@@ -75,7 +101,8 @@ public record Node(
         null);
   }
 
-  /// As in release 5b12257.
+  /// Creates a node in which every component after `uptimeSeconds` is null, for programs written
+  /// for earlier releases.
   public Node(
       String id,
       String version,

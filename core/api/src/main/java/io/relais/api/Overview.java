@@ -7,13 +7,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a node or a cluster counts and measures, at a moment.
+/// A snapshot of the metrics of a cluster or of one node. Returned by `GET /api/v1/metrics`, and
+/// streamed every second by `GET /api/v1/metrics/live`.
 ///
-/// @param node the node that answers. The time and the uptime are its own
-/// @param counters since the node started
-/// @param gauges as they stand
-/// @param rates of the counters, each second, over the last seconds
-/// @param missing nodes of the cluster that did not answer; null: none
+/// @param time When `node` took the snapshot.
+/// @param node The node that produced the snapshot.
+/// @param uptimeSeconds The time since `node` started, in seconds.
+/// @param counters The counters by name, such as `messagesReceived`. Each node counts since it
+///   started, and a cluster reports the sum over its nodes.
+/// @param gauges The current values by name, such as `heapUsedBytes`. A cluster reports the sum
+///   over its nodes, or the maximum for values that cannot be added, such as percentiles, CPU usage
+///   and the size of the shared state.
+/// @param rates The increase of each counter per second, averaged over the last 5 seconds, by
+///   counter name. A cluster reports the sum over its nodes.
+/// @param missing The cluster nodes that did not respond, and whose metrics are therefore not
+///   included. Null if all nodes responded.
 public record Overview(
     Instant time,
     String node,
@@ -28,7 +36,7 @@ public record Overview(
     rates = Collections.unmodifiableMap(rates);
   }
 
-  /// As in release 5b12257.
+  /// Creates a snapshot with no missing nodes, for programs written for earlier releases.
   public Overview(
       Instant time,
       String node,

@@ -4,11 +4,22 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A message of late, and what became of it.
+/// A recently sampled message, and what happened to it. Listed by `GET /api/v1/explain/messages`,
+/// and returned with its steps by `GET /api/v1/explain/messages/{id}`.
 ///
-/// @param clientId of the publisher, of its will and its delayed messages too; null: an operator
-/// @param outcome `delivered`, `queued`, `no-subscriber`, `denied` or `dropped`
-/// @param steps null in lists
+/// @param id The ID of this sample. IDs sort by time.
+/// @param time When the message arrived.
+/// @param clientId The publisher's client ID, also for a client's will and delayed messages. Null
+///   if the message was published by the broker itself or through the API.
+/// @param topic The topic.
+/// @param qos The QoS with which the message was published: 0, 1 or 2.
+/// @param retain Whether the message was published with the RETAIN flag.
+/// @param packetId The MQTT packet identifier of the PUBLISH. Null if it has none, as with QoS 0.
+/// @param payloadBytes The size of the payload, in bytes.
+/// @param outcome What happened to the message: `delivered` (to at least one subscriber), `queued`,
+///   `no-subscriber`, `denied` or `dropped`.
+/// @param steps The processing steps, up to 200. Null if the message is an item of a list.
+/// @param node The node that recorded the message.
 public record PastMessage(
     String id,
     Instant time,
@@ -22,7 +33,7 @@ public record PastMessage(
     @Nullable List<Step> steps,
     String node) {
 
-  /// As in release 5b12257.
+  /// Creates a message whose `node` is empty, for programs written for earlier releases.
   public PastMessage(
       String id,
       Instant time,
@@ -37,6 +48,11 @@ public record PastMessage(
     this(id, time, clientId, topic, qos, retain, packetId, payloadBytes, outcome, steps, "");
   }
 
-  /// @param afterMicroseconds since the message came
+  /// One step in the processing of a message.
+  ///
+  /// @param afterMicroseconds The time since the message arrived, in microseconds.
+  /// @param step The name of the step, such as `authorization`, `retain`, `match` or `deliver`.
+  /// @param outcome The result of the step, such as `allowed`, `denied`, `kept` or `dropped`.
+  /// @param detail A human-readable explanation of the result.
   public record Step(long afterMicroseconds, String step, String outcome, String detail) {}
 }

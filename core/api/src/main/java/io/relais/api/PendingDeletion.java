@@ -3,15 +3,21 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Data that is older than its retention, and that the history of a node still keeps because the
-/// cause may be an accident.
+/// Data that is past its retention, but that a node's history still keeps because the cause may be
+/// an accident: a shortened retention or a clock jump. Listed by `GET
+/// /api/v1/history/pending-deletions`.
 ///
-/// @param summaries those that have outlived their points
-/// @param from the time of the oldest data
-/// @param to the first time that stays
-/// @param deletesAt a week after the retention became shorter; null: the node's clock has jumped
-///   ahead, and nothing is deleted until an administrator confirms the time
-/// @param message says all this in English
+/// @param measurement The name of the measurement.
+/// @param node The node whose history holds the data.
+/// @param points The number of points that will be deleted.
+/// @param summaries The number of summaries that will be deleted. Only summaries that have outlived
+///   their points are counted.
+/// @param from The timestamp of the oldest affected data.
+/// @param to The end of the affected time range, exclusive. Data from this time on is kept.
+/// @param deletesAt When the data will be deleted, which is a week after the retention was
+///   shortened. Null if the node's clock has jumped ahead, in which case nothing is deleted until
+///   an administrator confirms the time.
+/// @param message A human-readable description of the pending deletion, in English.
 public record PendingDeletion(
     String measurement,
     String node,

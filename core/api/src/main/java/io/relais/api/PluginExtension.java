@@ -3,10 +3,15 @@ package io.relais.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One thing that a plugin offers.
+/// An extension that a [Plugin] provides, such as a type of sink or an authenticator.
 ///
-/// @param kind `sink`, `source`, `authenticator`, `authorizer`, `interceptor`, or `other`
-/// @param name its `type`, or the name of its section
-/// @param configured whether the configuration uses it; null: it has no such key
+/// @param kind The kind of extension: `sink`, `source`, `authenticator`, `authorizer`,
+///   `interceptor` or `other`.
+/// @param name The name that selects the extension in the configuration: the value of a `type`
+///   setting, or the name of a section.
+/// @param title The display name.
+/// @param configured Whether the node's configuration uses the extension. Null if `kind` is
+///   `other`.
+/// @param keys The extension's settings.
 public record PluginExtension(
     String kind, String name, String title, @Nullable Boolean configured, List<PluginKey> keys) {}

@@ -3,7 +3,11 @@ package io.relais.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Up to 1,000 messages. The rule is for the first one, and for others like it.
+/// Sample messages from which Relais proposes a data rule. Accepted by `POST
+/// /api/v1/rules/proposal`, which returns a [ProposedRule].
 ///
-/// @param timeZone like `Europe/Paris`, in which times without an offset may be
+/// @param messages From 1 to 1,000 sample messages. The proposed rule covers the first message and
+///   messages similar to it.
+/// @param timeZone The time zone that timestamps without an offset may be in, such as
+///   `Europe/Paris`. If null or omitted, Relais considers only UTC.
 public record ProposalRequest(List<RuleSamples.Sample> messages, @Nullable String timeZone) {}

@@ -4,16 +4,19 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What came of publishing.
+/// The result of `POST /api/v1/publish`.
 ///
-/// @param matched sessions, those that are away too, and one for each shared group
-/// @param acknowledged `received`, `persisted` or `replicated`
-/// @param missing nodes of the cluster that did not answer; null: none
+/// @param matched The number of sessions with a matching subscription on all nodes, including
+///   offline sessions. Each shared subscription group counts once. Always 0 for a delayed message.
+/// @param acknowledged The acknowledgement level that the message reached: `received` (in memory),
+///   `persisted` (synced to disk) or `replicated` (synced on a majority of the cluster).
+/// @param missing The cluster nodes that did not respond, so `matched` may be too low. Null if all
+///   nodes responded.
 public record PublishResult(
     int matched,
     String acknowledged,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
-  /// As in release 5b12257.
+  /// Creates a result with no missing nodes, for programs written for earlier releases.
   public PublishResult(int matched, String acknowledged) {
     this(matched, acknowledged, null);
   }

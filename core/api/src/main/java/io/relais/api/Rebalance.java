@@ -5,18 +5,23 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/// The last time that clients were moved between the nodes of a cluster.
+/// The status of the current or most recent rebalancing, which moves clients to cluster nodes with
+/// fewer clients. Returned by `GET /api/v1/cluster/rebalance` and `POST /api/v1/cluster/rebalance`.
 ///
-/// @param sent how many clients were sent on so far
-/// @param problem why it has ended before the nodes were even
-/// @param lost how many clients were still missing, if it has ended because clients did not return
+/// @param running Whether rebalancing is in progress.
+/// @param sent The number of clients that this rebalancing has disconnected so far in order to move
+///   them.
+/// @param problem Why rebalancing ended before the nodes were balanced, or a note that the current
+///   leader has not started any. Null if it is still running or has succeeded.
+/// @param lost The number of moved clients that had not reconnected when rebalancing stopped
+///   because of them. Null if it has not stopped for that reason.
 public record Rebalance(
     boolean running,
     int sent,
     @Nullable String problem,
     @JsonInclude(NON_NULL) @Nullable Integer lost) {
 
-  /// As in release 1.1.0.
+  /// Creates a status in which `lost` is null, for programs written for earlier releases.
   public Rebalance(boolean running, int sent, @Nullable String problem) {
     this(running, sent, problem, null);
   }

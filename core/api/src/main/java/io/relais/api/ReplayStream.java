@@ -1,10 +1,15 @@
 package io.relais.api;
 
-/// A stream that clients read with `$replay/<from>/<filter>`.
+/// A stream of recorded messages that clients replay by subscribing to `$replay/<from>/<filter>`.
+/// Listed by `GET /api/v1/streams`.
 ///
-/// @param firstOffset of the oldest stored message
-/// @param nextOffset the offset that the next message will get
-/// @param consumers the replays of connected clients
+/// @param name The name of the stream.
+/// @param filter The topic filter that selects the messages to record.
+/// @param messages The number of stored messages.
+/// @param bytes The total size of the stored messages, in bytes.
+/// @param firstOffset The offset of the oldest stored message.
+/// @param nextOffset The offset that the next message will get.
+/// @param consumers The number of replay subscriptions of connected clients, on all nodes.
 public record ReplayStream(
     String name,
     String filter,

@@ -2,18 +2,23 @@ package io.relais.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// What an account may do. Each may do what those below it may.
+/// The permissions of an account or API key. An `administrator` can do everything that an
+/// `operator` can, and an `operator` everything that a `viewer` can.
 public enum Role {
-  /// Everything, accounts, users and rules included.
+  /// Can do everything, including managing accounts, API keys, MQTT users, rules and the
+  /// configuration.
   @JsonProperty("administrator")
   ADMINISTRATOR,
-  /// Runs the broker: disconnects, publishes, explains.
+  /// Can run the broker: disconnect and ban clients, publish, subscribe, and use the explain and
+  /// trace tools.
   @JsonProperty("operator")
   OPERATOR,
-  /// Looks.
+  /// Has read-only access to nodes, clients, subscriptions, retained messages, metrics, alarms and
+  /// the history.
   @JsonProperty("viewer")
   VIEWER;
 
+  /// Returns whether this role has all permissions of `other`.
   public boolean includes(Role other) {
     return compareTo(other) <= 0;
   }

@@ -7,16 +7,65 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// A telemetry rule, as under `telemetry.rules` in the configuration. Null means the default.
+/// The settings of a data rule, which turns MQTT messages into time series points. They correspond
+/// to an entry of `telemetry.rules` in the configuration, with names in camel case and durations in
+/// seconds. Accepted by `PUT /api/v1/rules/{name}`.
 ///
-/// @param filter with named levels, like `plant/{site}/{machine}`. Empty for a database
-/// @param to names of sinks, or `history`
-/// @param fields the fields to keep; default: all
-/// @param otherFields whether fields that are not listed are kept too
-/// @param timeField the field with the time of a point; default: the time is the arrival
-/// @param timeUnit `s`, `ms`, `us` or `ns`; default: the size of the number tells
-/// @param schema a JSON Schema, or its text
-/// @param database whether InfluxDB clients write the points, so that the rule reads no messages
+/// @param filter The topic filter. Named levels become tags, as in `plant/{site}/{machine}`, and a
+///   `{field}` level provides the field name. Empty for a database.
+/// @param to The destinations of the points: `history` or the names of sinks. Use an empty list for
+///   a rule that only republishes. If null or omitted, the points go to the history.
+/// @param retentionSeconds How long the history keeps the points, in seconds. 4294967295 means
+///   forever. If null or omitted, `telemetry.history.retention` applies.
+/// @param fields The fields to keep, up to 200. If null or omitted, all fields are kept.
+/// @param otherFields Whether to also keep the fields that `fields` does not list. If null or
+///   omitted, it is false.
+/// @param timeField The payload field that contains the point's timestamp. If null or omitted, a
+///   point gets the arrival time of its message, unless the payload format has its own timestamps.
+/// @param timeUnit The unit of numeric timestamps: `s`, `ms`, `us` or `ns`. If null or omitted,
+///   Relais infers the unit from the magnitude.
+/// @param alarms The conditions that raise alarms for out-of-range or missing values, up to 20. If
+///   null or omitted, there are none.
+/// @param format The payload format: `auto`, `json`, `nested-json`, `text`, `line-protocol`,
+///   `pairs`, `csv`, `senml`, `cbor`, `msgpack`, `protobuf` or `sparkplug`. If null or omitted, it
+///   is `auto`, which detects the format.
+/// @param proto The contents of a `.proto` file that describes Protobuf payloads. If null or
+///   omitted, the rule has no Protobuf schema.
+/// @param protoMessage The name of the payload's message type in `proto`. If null or omitted,
+///   Relais uses the message type that no other message contains.
+/// @param readings The path of an array whose elements are separate readings, such as `values` or
+///   `devices.*.values`. If null or omitted, `readingPath` locates the readings, or else they are
+///   at the top level of the payload.
+/// @param nameField The field of a reading whose value is the reading's name. If null or omitted,
+///   values are named by their paths in the payload.
+/// @param valueField The field of a reading that contains its values. Other fields are then not
+///   read as values. If null or omitted, all fields are read.
+/// @param tags The payload fields to store as tags, to distinguish devices that share a topic. If
+///   null or omitted, no fields become tags.
+/// @param ignore The fields or whole parts of the payload to ignore, and bad quality codes such as
+///   `qc=0`. If null or omitted, the list is empty.
+/// @param timeZone The time zone of timestamps without an offset, such as `Europe/Paris`. If null
+///   or omitted, it is UTC.
+/// @param timeFormat The pattern of timestamp strings, such as `dd/MM/yyyy HH:mm:ss`. If null or
+///   omitted, Relais detects common formats.
+/// @param summaryRetentionSeconds How long the history keeps the 15-minute summaries of numeric
+///   values, in seconds. 4294967295 means forever. If null or omitted, summaries are kept as long
+///   as the points.
+/// @param schema A JSON Schema that payloads must match, as an object or a string. Responses
+///   contain a string. A payload that does not match counts as a failure. If null or omitted,
+///   payloads are not validated.
+/// @param condition A JSONata expression, such as `temp > 30`. The rule processes only messages for
+///   which it is true. If null or omitted, the rule processes all messages.
+/// @param computed The fields to compute from expressions, up to 20. If null or omitted, there are
+///   none.
+/// @param republish How to publish the result as a new message. If null or omitted, the rule does
+///   not republish.
+/// @param readingPath The path to the readings through arrays and objects, such as `{device}.*`.
+///   Use it instead of `readings` if object keys are devices or times. If null or omitted,
+///   `readings` applies.
+/// @param database Whether the rule is a database that InfluxDB clients write to. A database reads
+///   no messages, and uses only `to`, `retentionSeconds`, `summaryRetentionSeconds` and `alarms`.
+///   If null or omitted, it is false.
 public record RuleDefinition(
     String filter,
     @Nullable List<String> to,
@@ -44,6 +93,7 @@ public record RuleDefinition(
     @JsonInclude(NON_NULL) @Nullable String readingPath,
     @JsonInclude(NON_NULL) @Nullable Boolean database) {
 
+  /// Creates a rule that is not a database.
   public RuleDefinition(
       String filter,
       @Nullable List<String> to,
@@ -97,6 +147,7 @@ public record RuleDefinition(
         null);
   }
 
+  /// Creates a rule that is not a database and has no `readingPath`.
   public RuleDefinition(
       String filter,
       @Nullable List<String> to,
@@ -148,6 +199,7 @@ public record RuleDefinition(
         null);
   }
 
+  /// Creates a rule that uses the defaults for all components after `alarms`.
   public RuleDefinition(
       String filter,
       @Nullable List<String> to,
@@ -183,11 +235,23 @@ public record RuleDefinition(
         null);
   }
 
-  /// Stores the field `from` under `name`. A number becomes `number * scale + offset`.
+  /// A payload field that a data rule keeps, and how the rule converts it. A number is stored as
+  /// `number * scale + offset`.
   ///
-  /// @param type `auto`, `number`, `integer` or `text`
-  /// @param map each like `ON=1`
-  /// @param template in Jinja, which gives the value. Then `from` is a topic filter
+  /// @param from The field's path in the payload, such as `ENERGY.Power`. The path of an object
+  ///   selects all values in that object. With `template`, this is a topic filter instead.
+  /// @param name The name to store the field under. Required with `template`. If null or omitted,
+  ///   the field keeps its name from the payload.
+  /// @param scale The factor to multiply a number by. If null or omitted, it is 1.
+  /// @param offset The amount to add to a number after scaling. If null or omitted, it is 0.
+  /// @param type The type to convert values to: `auto`, `number`, `integer` or `text`. If null or
+  ///   omitted, it is `auto`.
+  /// @param map Case-insensitive mappings from strings to numbers, each in the form `ON=1`. If null
+  ///   or omitted, strings are not mapped.
+  /// @param unit The unit to show with the value in charts and alarms, such as `°C`. If null or
+  ///   omitted, no unit is shown.
+  /// @param template A Jinja template that computes the value, such as `{{ value_json.t / 10 }}`.
+  ///   If null or omitted, the value is read from the path in `from`.
   public record Field(
       String from,
       @Nullable String name,
@@ -197,6 +261,7 @@ public record RuleDefinition(
       @JsonInclude(NON_NULL) @Nullable List<String> map,
       @JsonInclude(NON_NULL) @Nullable String unit,
       @JsonInclude(NON_NULL) @Nullable String template) {
+    /// Creates a field without a template.
     public Field(
         String from,
         @Nullable String name,
@@ -208,18 +273,42 @@ public record RuleDefinition(
       this(from, name, scale, offset, type, map, unit, null);
     }
 
+    /// Creates a field of the type `auto`, without a map, unit or template.
     public Field(
         String from, @Nullable String name, @Nullable Double scale, @Nullable Double offset) {
       this(from, name, scale, offset, null, null, null);
     }
   }
 
-  /// A field whose value is the result of a JSONata expression.
+  /// A field whose value a data rule computes with a JSONata expression.
+  ///
+  /// @param name The name to store the field under.
+  /// @param expression The JSONata expression, such as `volts * amperes`, up to 4,096 characters.
   public record Computed(String name, String expression) {}
 
-  /// Publishes the result of a rule as a new message.
+  /// The settings with which a data rule publishes its result as a new message.
   ///
-  /// @param payload a JSONata expression
+  /// @param topic The topic of the new message. It can contain named levels and fields, as in
+  ///   `home/{room}`, as well as `{topic}` and `{client}`. It cannot begin with `$`.
+  /// @param split Whether to publish each value to its own subtopic of `topic`. If null or omitted,
+  ///   it is false.
+  /// @param payload A JSONata expression for the new payload. If null or omitted, the payload is
+  ///   unchanged, or is converted to JSON if the rule sets `fields`, `computed`, `ignore` or
+  ///   `format`.
+  /// @param addTime Whether to add the arrival time to the payload as `received_at`. If null or
+  ///   omitted, it is false.
+  /// @param addPublisher Whether to add the publisher's client ID to the payload as `client_id`. If
+  ///   null or omitted, it is false.
+  /// @param onChange Whether to skip a message whose payload equals the previous payload on its
+  ///   topic. If null or omitted, it is false.
+  /// @param throttleSeconds How long to drop further messages on a topic after one is republished,
+  ///   in seconds. If null or omitted, it is 0, which drops nothing.
+  /// @param expirySeconds The expiry interval of the new message, in seconds from the arrival of
+  ///   the original message. If null or omitted, the new message expires with the original message.
+  /// @param qos The QoS of the new message: 0, 1 or 2. If null or omitted, it is the QoS of the
+  ///   original message.
+  /// @param retain Whether the new message is retained. If null or omitted, it has the RETAIN flag
+  ///   of the original message.
   public record Republish(
       String topic,
       @Nullable Boolean split,
@@ -232,11 +321,26 @@ public record RuleDefinition(
       @Nullable Integer qos,
       @Nullable Boolean retain) {}
 
-  /// When a series raises an alarm. It has either thresholds or a time of silence.
+  /// An alarm condition that Relais evaluates for each series of a data rule. It has either
+  /// thresholds (`above`, `below` or both) or `silenceSeconds`.
   ///
-  /// @param tags only series that have these, each like `site:lyon`
-  /// @param durationSeconds how long the value must be beyond a threshold
-  /// @param hysteresis how far it must return from there before the alarm ends
+  /// @param name The name of the alarm that operators see.
+  /// @param field The stored name of the field to watch. Required with a threshold. If null or
+  ///   omitted with `silenceSeconds`, a value of any field ends the silence.
+  /// @param tags The tags that a series must all have, each in the form `site:lyon`. If null or
+  ///   omitted, all series are watched.
+  /// @param above The upper threshold. A greater value raises the alarm. If null or omitted, there
+  ///   is no upper threshold.
+  /// @param below The lower threshold. A smaller value raises the alarm. If null or omitted, there
+  ///   is no lower threshold.
+  /// @param durationSeconds How long the value must stay beyond a threshold before the alarm is
+  ///   raised, in seconds. If null or omitted, it is 0.
+  /// @param silenceSeconds How long a series must have no value before the alarm is raised, in
+  ///   seconds. If null or omitted, `above` or `below` is required.
+  /// @param channels The names of the notification channels to notify about this alarm. If null or
+  ///   omitted, the condition adds no channels.
+  /// @param hysteresis How far the value must move back past the threshold before the alarm clears,
+  ///   in the unit of the field. If null or omitted, the alarm clears at the threshold.
   public record Condition(
       String name,
       @Nullable String field,
@@ -247,6 +351,7 @@ public record RuleDefinition(
       @Nullable Long silenceSeconds,
       @JsonInclude(NON_NULL) @Nullable List<String> channels,
       @JsonInclude(NON_NULL) @Nullable Double hysteresis) {
+    /// Creates a condition without hysteresis.
     public Condition(
         String name,
         @Nullable String field,
@@ -259,6 +364,7 @@ public record RuleDefinition(
       this(name, field, tags, above, below, durationSeconds, silenceSeconds, channels, null);
     }
 
+    /// Creates a condition without channels or hysteresis.
     public Condition(
         String name,
         @Nullable String field,

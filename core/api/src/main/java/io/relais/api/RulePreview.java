@@ -9,13 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// What a telemetry rule would make of one message.
+/// What a data rule would store and publish for one sample message. `POST /api/v1/rules/preview`
+/// returns one preview per message.
 ///
-/// @param matches whether the filter matches the topic
-/// @param error why the message cannot be read; null: it can
-/// @param warning why a part of it is left out
-/// @param skipped true if it does not meet the condition
-/// @param published what the rule would publish, without regard to earlier messages
+/// @param topic The topic of the sample message.
+/// @param matches Whether the rule's filter matches the topic.
+/// @param rows The points that the rule would store. The list ends after about 200 tags and fields
+///   in total.
+/// @param error Why the rule cannot read the message. Null if there is no error.
+/// @param warning Why the rule leaves out part of the message. Null if there is no warning.
+/// @param skipped True if the message does not meet the rule's `condition`, and null otherwise.
+/// @param published The messages that the rule would publish, up to about 64 KiB. Earlier messages
+///   are not considered, so `onChange` and `throttleSeconds` have no effect. Null if the rule does
+///   not republish, or does not process this message.
 public record RulePreview(
     String topic,
     boolean matches,
@@ -24,12 +30,23 @@ public record RulePreview(
     @JsonInclude(NON_NULL) @Nullable String warning,
     @JsonInclude(NON_NULL) @Nullable Boolean skipped,
     @JsonInclude(NON_NULL) @Nullable List<Published> published) {
+  /// Creates a preview in which `warning`, `skipped` and `published` are null.
   public RulePreview(String topic, boolean matches, List<Row> rows, @Nullable String error) {
     this(topic, matches, rows, error, null, null, null);
   }
 
-  /// @param fields numbers and texts
+  /// A point in the preview of a data rule or of an import.
+  ///
+  /// @param time The point's timestamp.
+  /// @param tags The tag values, by tag name.
+  /// @param fields The field values, by field name. Each value is a number or a string.
   public record Row(Instant time, Map<String, String> tags, Map<String, JsonNode> fields) {}
 
+  /// A message that a data rule would publish.
+  ///
+  /// @param topic The topic.
+  /// @param payload The payload, truncated to 64 KiB and encoded as `encoding` specifies.
+  /// @param encoding The encoding of `payload`: `text` if the payload is valid UTF-8, otherwise
+  ///   `base64`.
   public record Published(String topic, String payload, Encoding encoding) {}
 }

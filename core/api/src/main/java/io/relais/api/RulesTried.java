@@ -4,12 +4,17 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What other rules would change for what clients really do.
+/// How proposed access rules would affect current clients, their subscriptions and recent messages.
+/// Returned by `POST /api/v1/authorization/rules/try`.
 ///
-/// @param checkedSubscriptions that stand now
-/// @param checkedPublishes messages of late, as far as they were noted down
-/// @param truncated not all was looked at, or more would change than is given
-/// @param missing nodes of the cluster that did not answer; null: none
+/// @param checkedSubscriptions The number of existing subscriptions that were checked, summed over
+///   all nodes. Each node checks up to 100,000.
+/// @param checkedPublishes The number of recently sampled messages that were checked, summed over
+///   all nodes. Each node checks up to 10,000.
+/// @param truncated Whether the result is incomplete, because a node reached a limit or did not
+///   respond.
+/// @param changes The decisions that would change, up to about 500 per node.
+/// @param missing The cluster nodes that did not respond. Null if all nodes responded.
 public record RulesTried(
     int checkedSubscriptions,
     int checkedPublishes,
@@ -20,7 +25,7 @@ public record RulesTried(
     changes = List.copyOf(changes);
   }
 
-  /// As in release 5b12257.
+  /// Creates a result with no missing nodes, for programs written for earlier releases.
   public RulesTried(
       int checkedSubscriptions,
       int checkedPublishes,
@@ -29,16 +34,23 @@ public record RulesTried(
     this(checkedSubscriptions, checkedPublishes, truncated, changes, null);
   }
 
-  /// What one client could do no more, or could do now.
+  /// A request of one client that the proposed access rules would decide differently from the
+  /// current rules.
   ///
-  /// @param action `publish`, `subscribe` or `connect`: the client would be disconnected
-  /// @param username null: anonymous, or away
-  /// @param topic of the messages; of a subscription its filter; empty with `connect`
-  /// @param before by the rules in force: `allow` or `deny`; of a subscription also `part`, which
-  ///   is granted while messages on a part of it are held back
-  /// @param after by the rules that are tried
-  /// @param ruleBefore index of the rule in force that decides; null: none speaks of it
-  /// @param rule index of the rule that would decide; null: none speaks of it
+  /// @param action The request: `publish`, `subscribe` or `connect`. A client whose `connect`
+  ///   becomes denied would be disconnected.
+  /// @param clientId The client ID.
+  /// @param username The client's user name. Null if the client is anonymous or offline.
+  /// @param topic The topic for `publish`, the topic filter for `subscribe`, and an empty string
+  ///   for `connect`.
+  /// @param before The decision of the current rules: `allow`, `deny` or `part`. `part` means that
+  ///   a subscription is granted, but messages on some of its topics are withheld.
+  /// @param after The decision of the proposed rules: `allow`, `deny` or `part`. `part` means that
+  ///   a subscription is granted, but messages on some of its topics are withheld.
+  /// @param ruleBefore The zero-based index of the current rule that decides. Null if no current
+  ///   rule matches.
+  /// @param rule The zero-based index of the proposed rule that would decide. Null if no proposed
+  ///   rule matches.
   public record AccessChange(
       String action,
       String clientId,

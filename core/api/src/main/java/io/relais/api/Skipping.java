@@ -1,6 +1,8 @@
 package io.relais.api;
 
-/// A skip that has begun. The last failures show what it drops.
+/// The confirmation that a sink, bridge or webhook will drop the messages that block it, if they
+/// fail again. Dropped messages appear in its list of failures. Returned by the `skip` endpoints,
+/// such as `POST /api/v1/sinks/{name}/skip`.
 ///
-/// @param count how many messages it drops at most
+/// @param count The maximum number of messages that will be dropped.
 public record Skipping(int count) {}

@@ -3,13 +3,24 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A subscriber that was slow within the window of `metrics.slow-subscribers`.
+/// A subscriber that had a high latency or a growing queue within
+/// `metrics.slow-subscribers.window`. Listed by `GET /api/v1/slow-subscribers`.
 ///
-/// @param latencyMillis the longest that a message took until it was acknowledged, or at QoS 0
-///   until it was written; null: none reached the threshold
-/// @param topic of that message
-/// @param times so often the threshold was reached
-/// @param queueGrowth messages that wait more than when the window began; negative: it becomes less
+/// @param clientId The client ID.
+/// @param latencyMillis The longest time until a message was acknowledged, or until a QoS 0 message
+///   was sent, in milliseconds. Null if no message reached `metrics.slow-subscribers.threshold`.
+/// @param topic The topic of the message with the highest latency. Null if no message reached the
+///   threshold.
+/// @param times How many latency measurements reached the threshold since this node listed the
+///   subscriber. Relais measures one message per session at a time.
+/// @param queuedMessages The number of messages waiting to be sent to the subscriber.
+/// @param inFlightMessages The number of messages that were sent but are not fully acknowledged.
+/// @param queueGrowth The change in the number of waiting messages within the window. Negative if
+///   the queue is shrinking.
+/// @param queueGrowthPerSecond The average growth of the queue, in messages per second.
+/// @param lastAt When a message last reached the threshold. For a subscriber that is listed only
+///   because its queue is growing, the current time.
+/// @param node The node that measured the subscriber.
 public record SlowSubscriber(
     String clientId,
     @Nullable Long latencyMillis,
@@ -21,7 +32,7 @@ public record SlowSubscriber(
     double queueGrowthPerSecond,
     Instant lastAt,
     String node) {
-  /// As in release 5b12257.
+  /// Creates a slow subscriber whose `node` is empty, for programs written for earlier releases.
   public SlowSubscriber(
       String clientId,
       @Nullable Long latencyMillis,

@@ -3,6 +3,11 @@ package io.relais.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// @param truncated whether there are more rows than an answer can have
+/// The result of an [SqlQuery]. Returned by `POST /api/v1/history/sql`.
+///
+/// @param columns The names of the columns.
+/// @param rows The rows, each with one value per column. A value is null for SQL NULL, and strings
+///   are truncated to 10,000 characters.
+/// @param truncated Whether rows were left out because the result exceeds 10,000 rows or 8 MiB.
 public record SqlResult(
     List<String> columns, List<List<@Nullable Object>> rows, boolean truncated) {}

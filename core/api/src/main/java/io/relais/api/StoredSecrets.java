@@ -2,13 +2,16 @@ package io.relais.api;
 
 import java.util.List;
 
-/// The passwords, tokens and private keys in the store.
+/// The status of the passwords, tokens and private keys that Relais keeps encrypted in the store.
+/// Returned by `GET /api/v1/store/secrets`.
 ///
-/// @param any whether it has one
-/// @param keyInBackups whether everybody who has a backup can read them
-/// @param missing those that this node cannot decrypt, and that a person has to enter again
+/// @param any Whether the store contains at least one secret.
+/// @param keyInBackups Whether backups contain the encryption key, so that anyone with a backup can
+///   read the secrets.
+/// @param missing The names of the secrets that this node cannot decrypt. You must enter these
+///   secrets again.
 public record StoredSecrets(boolean any, boolean keyInBackups, List<String> missing) {
-  /// The warning for [#keyInBackups].
+  /// The warning to show if `keyInBackups` is true.
   public static final String READABLE =
       "Anyone with a backup can read the stored secrets. To change that, set secrets.key-in-backups to"
           + " false, and keep a copy of the key; see docs/secrets.md";

@@ -7,18 +7,30 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A telemetry rule and its counters.
+/// A data rule with its counters. Listed by `GET /api/v1/rules`. In a cluster, the leader responds.
 ///
-/// @param setIn where the rule is set, if the API cannot change it
-/// @param received messages since the rule was created
-/// @param written of these, the messages that all destinations have finished, without failed and
-///   lost ones
-/// @param failed messages that could not be read
-/// @param backlog messages that the slowest destination has not written yet
-/// @param lost messages that a destination has missed, because the backlog reached a limit
-/// @param failures how many messages could not be read since the node started, by reason
-/// @param lastError of reading or writing; null: none since the node started
-/// @param republished messages that the rule has published; null: it does not republish
+/// @param name The name of the rule, which is also the name of its measurement.
+/// @param definition The rule's settings.
+/// @param setIn Where the rule is defined outside the API, such as a position in the configuration
+///   file. Null if the API can change the rule.
+/// @param received The number of messages that the rule has recorded on all nodes since it was
+///   created.
+/// @param written The number of messages that all destinations have finished processing since the
+///   rule was created, excluding failed and lost messages.
+/// @param failed The number of messages that the rule could not read since it was created.
+/// @param backlog The number of messages that the slowest destination has not written yet.
+/// @param backlogBytes The size of the rule's backlog, in bytes.
+/// @param lost The number of messages that a destination has missed since the rule was created,
+///   because the backlog reached a limit.
+/// @param failures The number of unreadable messages by reason, such as `invalid-json`, since the
+///   responding node started. It also contains reasons that do not count in `failed`, such as
+///   `no-point`.
+/// @param lastError The most recent error in reading a message or writing to a destination. Null if
+///   there was none since the responding node started.
+/// @param lastErrorAt When the most recent error occurred. Null if there was none since the
+///   responding node started.
+/// @param republished The number of messages that the rule has published since republishing was
+///   enabled. Null if the rule does not republish.
 public record TelemetryRule(
     String name,
     RuleDefinition definition,
@@ -33,6 +45,7 @@ public record TelemetryRule(
     @Nullable String lastError,
     @Nullable Instant lastErrorAt,
     @JsonInclude(NON_NULL) @Nullable Long republished) {
+  /// Creates the status of a rule that does not republish.
   public TelemetryRule(
       String name,
       RuleDefinition definition,

@@ -4,19 +4,33 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A destination of points. The history is one too, and each node of a cluster has its own.
-/// Counters are the sums over its rules.
+/// A destination of data rules, with its counters. Listed by `GET /api/v1/sinks`. The history is a
+/// sink too, and is listed once for each node of a cluster. The counters are sums over the sink's
+/// current rules, each counted since the rule began writing to the sink.
 ///
-/// @param type `history`, `influxdb`, `postgresql`, `http`, `kafka`, `rabbitmq` or `redis`
-/// @param address without secrets
-/// @param setIn where the sink is set, if the API cannot change it
-/// @param failing whether the last attempt to write has failed
-/// @param received messages for this sink
-/// @param written points that it has stored
-/// @param failed points that it has rejected, or stored only in part
-/// @param backlog messages that wait
-/// @param lost messages that it has missed, because the backlog reached a limit
-/// @param node the node that writes
+/// @param name The name of the sink, or `history`.
+/// @param type The type of the sink: `history`, `influxdb`, `postgresql`, `http`, `kafka`,
+///   `rabbitmq`, `redis`, or a type that a plugin provides.
+/// @param address The address of the destination, without secrets.
+/// @param setIn Where the sink is defined outside the API, such as a position in the configuration
+///   file. Null if the API can change the sink, and for the history.
+/// @param rules The names of the data rules that write to the sink.
+/// @param failing Whether the most recent attempt to write failed.
+/// @param received The number of messages recorded for the sink on all nodes, since each of its
+///   rules began writing to it.
+/// @param written The number of points that the sink has stored, since each of its rules began
+///   writing to it.
+/// @param failed The number of points that the sink has rejected or stored only in part, since each
+///   of its rules began writing to it.
+/// @param backlog The number of messages waiting to be written to the sink.
+/// @param lost The number of messages that the sink has missed because the backlog reached a limit,
+///   since each of its rules began writing to it.
+/// @param lastError The sink's most recent error on `node`. Null if there was none since that node
+///   started.
+/// @param lastErrorAt When the most recent error occurred. Null if there was none since `node`
+///   started.
+/// @param node The node that writes to the sink. In a cluster, this is the leader, except that each
+///   node writes its own history.
 public record TelemetrySink(
     String name,
     String type,

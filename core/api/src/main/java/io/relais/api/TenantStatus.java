@@ -1,8 +1,20 @@
 package io.relais.api;
 
-/// What a tenant uses on all nodes together. For limits, 0 means none.
+/// The resource usage and limits of a tenant, across all nodes. Listed by `GET /api/v1/tenants`.
 ///
-/// @param sessions the persistent ones
+/// @param name The name of the tenant.
+/// @param mountPoint The prefix of the tenant's topics, which its clients do not see. It ends with
+///   `/`.
+/// @param connections The number of connected clients.
+/// @param connectionsMax The maximum number of connected clients, or 0 for no limit.
+/// @param sessions The number of persistent sessions.
+/// @param sessionsMax The maximum number of persistent sessions, or 0 for no limit.
+/// @param storedBytes The total size of the tenant's queued, retained and delayed messages, in
+///   bytes.
+/// @param storedBytesMax The limit for `storedBytes`, in bytes, or 0 for no limit.
+/// @param queues The number of named queues.
+/// @param queuesMax The maximum number of named queues that the tenant's clients can create, or 0
+///   for no limit.
 public record TenantStatus(
     String name,
     String mountPoint,
@@ -14,7 +26,7 @@ public record TenantStatus(
     long storedBytesMax,
     int queues,
     int queuesMax) {
-  /// As in release 1.1.0.
+  /// Creates a status with no queues and no queue limit, for programs written for earlier releases.
   public TenantStatus(
       String name,
       String mountPoint,

@@ -3,19 +3,29 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A packet of a client, or something else that happened to it. Never with a password or data of
-/// authentication.
+/// A packet or event in a client's timeline or in a [Trace]. It never contains passwords or
+/// authentication data. Listed by `GET /api/v1/clients/{clientId}/timeline`.
 ///
-/// @param time with microseconds; of what went out, when it left
-/// @param username as authenticated
-/// @param packet like `PUBLISH`; null: no packet
-/// @param bytes of the packet; 0: none
-/// @param packetId null: it has none
-/// @param topic of a PUBLISH that names it
-/// @param text the packet in words, or a sentence
-/// @param payload its beginning; null: not asked for
-/// @param encoding of the payload
-/// @param node where it happened; null: there is no cluster
+/// @param time When the packet or event occurred, with microsecond precision. For an outgoing
+///   packet, when it was sent.
+/// @param clientId The client ID. Empty if it is not known, or if the entry belongs to no client.
+/// @param username The authenticated user name. Null if the client is anonymous or not
+///   authenticated yet, and in the entries of a topic trace.
+/// @param address The client's network address. Empty if the entry does not belong to a connection.
+/// @param direction Whether the entry is a packet from the client (`in`), a packet to the client
+///   (`out`), or a note from Relais (`note`).
+/// @param packet The MQTT packet type, such as `PUBLISH`. Null if the entry is not about a packet.
+/// @param bytes The size of the packet, in bytes. It is 0 for notes and in the entries of a topic
+///   trace.
+/// @param packetId The MQTT packet identifier. Null if there is none.
+/// @param topic The topic of a PUBLISH. Null for other entries, and for a PUBLISH that has only a
+///   topic alias.
+/// @param text A human-readable description of the packet or event.
+/// @param payload The beginning of the payload, encoded as `encoding` specifies. Null if payloads
+///   were not requested, or if none was recorded for this entry.
+/// @param encoding The encoding of `payload`: `text` if the recorded bytes are valid UTF-8,
+///   otherwise `base64`. Null if `payload` is null.
+/// @param node The node that recorded the entry. Null if the node is not part of a cluster.
 public record TimelineEntry(
     Instant time,
     String clientId,
@@ -31,7 +41,7 @@ public record TimelineEntry(
     @Nullable Encoding encoding,
     @Nullable String node) {
 
-  /// As in release 5b12257.
+  /// Creates an entry without a node, for programs written for earlier releases.
   public TimelineEntry(
       Instant time,
       String clientId,
@@ -50,7 +60,7 @@ public record TimelineEntry(
         encoding, null);
   }
 
-  /// As a line for people, without control characters.
+  /// Returns the entry as one human-readable line, with control characters replaced by U+FFFD.
   public String line() {
     String arrow =
         switch (direction) {

@@ -1,8 +1,9 @@
 package io.relais.api;
 
-/// A filter that somebody subscribed.
+/// A topic filter that at least one client has subscribed to. Listed by `GET /api/v1/topics`.
 ///
-/// @param filter of a shared subscription with `$share/` and the group; without `$exclusive/`
-/// @param subscribers sessions, those that are away too
-/// @param kept those of them that outlive their connection
+/// @param filter The topic filter. It includes the `$share/GROUP/` prefix of a shared subscription,
+///   but not an `$exclusive/` prefix.
+/// @param subscribers The number of subscribed sessions on all nodes, including offline sessions.
+/// @param kept The number of subscribed sessions that are persistent.
 public record Topic(String filter, int subscribers, int kept) {}

@@ -3,10 +3,13 @@ package io.relais.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Users that get generated passwords.
+/// A request to create MQTT users with generated passwords. Accepted by `POST
+/// /api/v1/users/generate`, which returns [GeneratedUsers].
 ///
-/// @param usernames up to 10,000
-/// @param groups of all of them; null: none, and existing users keep theirs
-/// @param replace whether existing users get new passwords; null: no, they are refused
+/// @param usernames From 1 to 10,000 user names. Required, so it must not be null.
+/// @param groups The groups to assign to all of the users. If null or omitted, new users have no
+///   groups, and existing users keep their groups.
+/// @param replace Whether existing users get new passwords. If null or omitted, existing users are
+///   refused.
 public record UsersToGenerate(
     @Nullable List<String> usernames, @Nullable List<String> groups, @Nullable Boolean replace) {}
