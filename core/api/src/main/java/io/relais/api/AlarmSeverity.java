@@ -2,12 +2,12 @@ package io.relais.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// How much an alarm matters.
+/// How serious an [Alarm] is.
 public enum AlarmSeverity {
-  /// Something will go wrong if nothing is done.
+  /// Something will fail unless an operator acts.
   @JsonProperty("warning")
   WARNING,
-  /// Something goes wrong.
+  /// Something is failing now.
   @JsonProperty("critical")
   CRITICAL
 }

@@ -1,8 +1,15 @@
 package io.relais.api;
 
-/// A source of authentication, which clients' credentials are checked against.
+/// A source that the credentials of MQTT clients are checked against, with its login counters.
+/// Listed by `GET /api/v1/authentication`. In a cluster, the counters are summed over all nodes
+/// unless the request selects a `node`.
 ///
-/// @param name `users`, `jwt`, `sql`, `redis`, `ldap`, `http`
-/// @param configured whether it knows anybody; as long as none does, credentials are ignored
-/// @param accepted log-ins since it is asked; those by an exchange of AUTH packets do not count
+/// @param name The name of the source. The built-in sources are `users`, `jwt`, `sql`, `redis`,
+///   `ldap` and `http`.
+/// @param configured Whether the source knows any users. While no source does, Relais ignores the
+///   credentials that clients send.
+/// @param accepted The number of logins that the source has accepted since the node started or the
+///   source was configured. Excludes enhanced authentication with AUTH packets.
+/// @param refused The number of logins that the source has refused since the node started or the
+///   source was configured. Excludes enhanced authentication with AUTH packets.
 public record AuthenticationSource(String name, boolean configured, long accepted, long refused) {}

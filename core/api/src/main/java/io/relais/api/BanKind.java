@@ -2,21 +2,22 @@ package io.relais.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// What a ban is about. Patterns have `*` for any run of characters and `?` for one.
+/// What a [Ban] matches. In patterns, `*` matches any sequence of characters and `?` matches one
+/// character.
 public enum BanKind {
-  /// A client id.
+  /// An exact client ID.
   @JsonProperty("client")
   CLIENT,
-  /// A user name.
+  /// An exact user name.
   @JsonProperty("user")
   USER,
-  /// One address, or a range like `10.0.0.0/8`.
+  /// An IP address, or a CIDR range such as `10.0.0.0/8`.
   @JsonProperty("address")
   ADDRESS,
-  /// Client ids.
+  /// A pattern for client IDs.
   @JsonProperty("client-pattern")
   CLIENT_PATTERN,
-  /// User names.
+  /// A pattern for user names.
   @JsonProperty("user-pattern")
   USER_PATTERN
 }

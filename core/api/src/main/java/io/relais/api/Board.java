@@ -7,48 +7,87 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Charts and values of the history on one page.
+/// A dashboard page with charts and current values from the history and from discovered devices.
+/// Listed by `GET /api/v1/boards`, and accepted by `PUT /api/v1/boards/{name}`. There can be up to
+/// 50 boards.
 ///
-/// @param name set by the node, like `shared`
-/// @param start whether the dashboard opens with it
-/// @param shared whether it has a read-only link
+/// @param name The board name. Can be null or omitted in requests, because the server takes it from
+///   the path.
+/// @param tiles The tiles, in display order. A board can have up to 1,000 tiles.
+/// @param start Whether the board is the dashboard's start page for all accounts. If null or
+///   omitted in a request, the start page is unchanged.
+/// @param shared Whether the board has a read-only link. Set by the server, and can be null or
+///   omitted in requests.
 public record Board(
     @Nullable String name, List<Tile> tiles, @Nullable Boolean start, @Nullable Boolean shared) {
+  /// What a tile shows.
   public enum Kind {
+    /// A chart of the values over time.
     @JsonProperty("chart")
     CHART,
+    /// The current value.
     @JsonProperty("value")
     VALUE
   }
 
+  /// The size of a tile on its board.
   public enum Size {
+    /// A small card, which shows a value without a sparkline.
     @JsonProperty("small")
     SMALL,
+    /// A medium card. This is the default for values.
     @JsonProperty("medium")
     MEDIUM,
+    /// A wide card.
     @JsonProperty("wide")
     WIDE,
+    /// A large card. This is the default for charts.
     @JsonProperty("large")
     LARGE,
-    /// Part of the card that all compact tiles of a device in one room share.
+    /// Part of a card that all compact tiles of a device in the same room share. Allowed only for a
+    /// value of a discovered device.
     @JsonProperty("compact")
     COMPACT
   }
 
-  /// @param title can be empty with a `device`: the tile then shows the current names of the device
-  ///   and its entity
-  /// @param rangeSeconds of a chart; default: a day
-  /// @param aggregate of a chart; default: `mean`
-  /// @param timeZone in which the days of the aggregate `increase` begin
-  /// @param thresholds lines in a chart
-  /// @param band whether a chart also shows minimum and maximum
-  /// @param states words for the values 0, 1 and so on, like Closed and Open
-  /// @param size default: `large` for a chart, otherwise `medium`. A `small` value has no sparkline
-  /// @param room the heading above it
-  /// @param device the ID of a discovered device. With `entity`, it gives the tile its status and
-  ///   controls, and measurement and field can be empty
-  /// @param staleSeconds the age from which its value is marked as old. Default: as its device
-  ///   says, or else two hours for a number
+  /// The definition of one chart or value on a board. A tile shows one field of up to ten series.
+  ///
+  /// @param kind Whether the tile shows a chart or the current value.
+  /// @param title The title, with up to 200 characters. It can be empty if `device` is set, and the
+  ///   tile then shows the current names of the device and its entity.
+  /// @param measurement The measurement in the history. If `device` is set, `measurement` and
+  ///   `field` can both be empty.
+  /// @param field The field of the measurement. If `device` is set, `measurement` and `field` can
+  ///   both be empty.
+  /// @param tags Up to 16 tag filters that select the series, such as `site:lyon`. If null or
+  ///   omitted, all series of the measurement are selected.
+  /// @param unit The unit to show with the values, such as `°C`. If null or omitted, the tile
+  ///   specifies no unit.
+  /// @param rangeSeconds The time range of a chart, in seconds, from 60 to 315,360,000 (ten years).
+  ///   If null or omitted, the chart covers one day.
+  /// @param aggregate The aggregate function of a chart: `mean`, `time-weighted-mean`, `min`,
+  ///   `max`, `last`, `count`, `sum`, `increase`, or `p1` to `p99`. If null or omitted, Relais uses
+  ///   `mean`, or `last` for strings and for tiles with `states`.
+  /// @param timeZone The time zone in which the steps of a chart begin, such as `Europe/Paris`. It
+  ///   determines the days of the `increase` aggregate. If null or omitted, Relais uses UTC.
+  /// @param thresholds Up to 16 values at which a chart draws a horizontal line. If null or
+  ///   omitted, there are no lines.
+  /// @param band Whether a chart also shows the minimum and maximum. Ignored for states and for the
+  ///   `increase`, `sum` and `count` aggregates. If null or omitted, the default is false.
+  /// @param states Up to 16 labels for the values 0, 1 and so on, such as `Closed` and `Open`. If
+  ///   null or omitted, the tile defines no labels.
+  /// @param size The size of the tile. If null or omitted, a chart is `large` and a value is
+  ///   `medium`.
+  /// @param room The heading under which the tile appears. If null or omitted, the tile belongs to
+  ///   no room.
+  /// @param device The ID of the discovered device that provides the tile's status and controls.
+  ///   Must be set together with `entity`. If null or omitted, the tile is defined by `measurement`
+  ///   and `field` alone.
+  /// @param entity The ID of the device's entity that the tile shows. Required if `device` is set,
+  ///   and must otherwise be null or omitted.
+  /// @param staleSeconds The age after which the value is marked as stale, in seconds, from 1 to
+  ///   4,294,967,295. If null or omitted, a value of a discovered device follows the device's own
+  ///   rules, and other numbers are stale after two hours unless the tile has `states`.
   public record Tile(
       Kind kind,
       String title,
@@ -67,6 +106,7 @@ public record Board(
       @JsonInclude(NON_NULL) @Nullable String device,
       @JsonInclude(NON_NULL) @Nullable String entity,
       @JsonInclude(NON_NULL) @Nullable Long staleSeconds) {
+    /// Creates a tile with the default size and staleness limit, and without a room or device.
     public Tile(
         Kind kind,
         String title,
@@ -101,6 +141,10 @@ public record Board(
     }
   }
 
-  /// @param token for `GET /api/v1/wall`, and after the `#` of the dashboard's page `/wall`
+  /// A read-only link to a board, which works without an account until it is revoked. Returned by
+  /// `POST /api/v1/boards/{name}/link`.
+  ///
+  /// @param token The secret token, which is returned only once. Send it as the bearer token to
+  ///   `GET /api/v1/wall`, or open the dashboard at `/wall#TOKEN`.
   public record Link(String token) {}
 }

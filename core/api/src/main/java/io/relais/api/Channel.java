@@ -6,22 +6,44 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/// A way to tell people about alarms.
+/// A notification channel, which sends alarms to people. Listed by `GET /api/v1/channels`, and
+/// accepted by `PUT /api/v1/channels/{name}` and `POST /api/v1/channels/{name}/test`. There can be
+/// up to 20 channels.
 ///
-/// @param name set by the node, like `problem`
-/// @param url of the server. That of a Slack-style webhook is secret
-/// @param to the topic of ntfy or MQTT, the chat of Telegram, or e-mail addresses
-/// @param from the sender of an e-mail
-/// @param secret a token or password. No answer has it. Null keeps the stored one of the same
-///   server
-/// @param insecure allows a connection to another machine without TLS
-/// @param nodeAlarms whether it also gets the alarms about Relais itself
-/// @param problem why it fails now
-/// @param ca a PEM file on each node, with the authorities to trust instead of those of the JDK
-/// @param certificate a PEM file on each node with a client certificate, like `certificateKey`
-/// @param ehloName what Relais calls itself to a mail server. Default: the name of its machine
-/// @param language of the messages: `en`, `es` or `fr`
-/// @param dashboardUrl for a link in each message
+/// @param name The channel name. Can be null or omitted in requests, because the server takes it
+///   from the path.
+/// @param type The service that delivers the notifications.
+/// @param url The URL of the server, or the webhook URL for `slack`. Required for `email`, as in
+///   `smtp://mail.example.com:587`, and unused for `mqtt`. If null or omitted, `ntfy` uses
+///   `https://ntfy.sh`, `telegram` uses `https://api.telegram.org`, and `slack` keeps its stored
+///   URL. A `slack` URL is secret, so it is null in responses.
+/// @param to The recipient: the topic for `ntfy` and `mqtt`, the chat ID for `telegram`, or
+///   comma-separated addresses for `email`. Can be null or omitted only for `slack`.
+/// @param from The sender address for `email`. If null or omitted, Relais uses `username` if that
+///   contains `@`, and otherwise the first recipient. Null in responses for other channel types.
+/// @param username The user name for the ntfy or mail server. If null or omitted, no user name is
+///   sent, and `ntfy` uses `secret` as an access token.
+/// @param secret The password, ntfy access token or Telegram bot token. Always null in responses.
+///   If null or omitted in a request, the stored secret is kept, provided that `type`, `url`, `ca`
+///   and `insecure` are unchanged.
+/// @param insecure Whether to allow connections to another machine without TLS. If null or omitted,
+///   the default is false.
+/// @param nodeAlarms Whether the channel also receives the alarms about Relais itself. If null or
+///   omitted, the default is false.
+/// @param problem Why the channel is currently failing. Null if no failure is known. Ignored in
+///   requests.
+/// @param ca The path of a PEM file on each node with the CA certificates to trust. If null or
+///   omitted, Relais trusts the certificate authorities of the JDK.
+/// @param certificate The path of a PEM file on each node with a TLS client certificate. Requires
+///   `certificateKey`. If null or omitted, no client certificate is sent.
+/// @param certificateKey The path of a PEM file on each node with the private key of the client
+///   certificate. Required if `certificate` is set, and must otherwise be null or omitted.
+/// @param ehloName The host name that Relais sends to the mail server in the EHLO command. If null
+///   or omitted, Relais sends the machine's host name.
+/// @param language The language of the notifications: `en`, `es` or `fr`. If null or omitted, the
+///   default is `en`.
+/// @param dashboardUrl The base URL of the dashboard, which adds a link to the alarms to each
+///   notification, except for `mqtt`. If null or omitted, notifications have no link.
 public record Channel(
     @Nullable String name,
     Kind type,
@@ -39,7 +61,8 @@ public record Channel(
     @JsonInclude(NON_NULL) @Nullable String ehloName,
     @JsonInclude(NON_NULL) @Nullable String language,
     @JsonInclude(NON_NULL) @Nullable String dashboardUrl) {
-  /// As in release 1.0.0.
+  /// Creates a channel without TLS files, EHLO name, language or dashboard URL, for programs
+  /// written for earlier releases.
   public Channel(
       @Nullable String name,
       Kind type,
@@ -70,22 +93,32 @@ public record Channel(
         null);
   }
 
+  /// The service through which a channel sends notifications.
   public enum Kind {
+    /// Push notifications through an ntfy server.
     @JsonProperty("ntfy")
     NTFY,
+    /// Messages from a Telegram bot.
     @JsonProperty("telegram")
     TELEGRAM,
+    /// E-mail through an SMTP server.
     @JsonProperty("email")
     EMAIL,
+    /// A Slack-compatible incoming webhook, which Mattermost and Discord also offer.
     @JsonProperty("slack")
     SLACK,
+    /// QoS 1 messages to a topic of this broker.
     @JsonProperty("mqtt")
     MQTT
   }
 
-  /// @param problem null: the service has taken the message
+  /// The result of sending a test notification. Returned by `POST /api/v1/channels/{name}/test`.
+  ///
+  /// @param problem Why the notification failed, or did not reach all recipients. Null if the
+  ///   service accepted it.
   public record Trial(@Nullable String problem) {}
 
+  /// Returns a description with only the channel name, so that no secret is revealed.
   @Override
   public String toString() {
     return "channel " + name;

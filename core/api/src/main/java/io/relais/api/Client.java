@@ -3,15 +3,34 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A client, connected or away.
+/// An MQTT client that is connected, or is offline and has a stored session. Returned by `GET
+/// /api/v1/clients` and `GET /api/v1/clients/{clientId}`. If a client's node does not respond, the
+/// list shows only what the stored session contains.
 ///
-/// @param username null: anonymous, or away
-/// @param address null, like protocol, node, listener and connectedAt: away
-/// @param protocol `3.1`, `3.1.1` or `5.0`
-/// @param sessionExpirySeconds null: never
-/// @param queuedMessages that wait, without those in flight
-/// @param messagesPerSecond that it published in the last five to ten seconds, refused ones too
-/// @param bytesPerSecond of their payloads
+/// @param clientId The client ID.
+/// @param username The user name. Null if the client is anonymous or offline.
+/// @param address The client's network address and port, such as `192.0.2.7:50312`. Null if the
+///   client is offline.
+/// @param protocol The MQTT version: `3.1`, `3.1.1` or `5.0`. Null if the client is offline.
+/// @param connected Whether the client is connected.
+/// @param node The name of the node that the client is connected to. Null if the client is offline.
+/// @param keepAliveSeconds The keep alive interval, in seconds. 0 if keep alive is disabled or the
+///   client is offline.
+/// @param sessionExpirySeconds How long the session outlives its connection, in seconds. Null if it
+///   never expires.
+/// @param subscriptions The number of subscriptions.
+/// @param queuedMessages The number of messages that are waiting to be sent to the client,
+///   excluding those counted in `inFlightMessages`.
+/// @param inFlightMessages The number of QoS 1 and 2 messages that were sent to the client and are
+///   not yet fully acknowledged. 0 if the client is offline.
+/// @param listener The name of the listener that accepted the connection. Null if the client is
+///   offline.
+/// @param connectedAt When the current connection was opened. Null if the client is offline.
+/// @param persistent Whether the session outlives the connection.
+/// @param messagesPerSecond The number of messages per second that the client published in the last
+///   five to ten seconds, including refused messages.
+/// @param bytesPerSecond The number of payload bytes per second that the client published in the
+///   last five to ten seconds, including refused messages.
 public record Client(
     String clientId,
     @Nullable String username,
@@ -29,7 +48,7 @@ public record Client(
     boolean persistent,
     double messagesPerSecond,
     double bytesPerSecond) {
-  /// As in release 5b12257.
+  /// Creates a client without message rates, for programs written for earlier releases.
   public Client(
       String clientId,
       @Nullable String username,

@@ -2,11 +2,15 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a key becomes.
+/// The old and new value of one setting, in a [ConfigurationResult] or [ConfigurationRevision].
 ///
-/// @param before as it would be written, secrets masked and URLs of services shortened; null:
-///   nothing
-/// @param after likewise
-/// @param effect when it holds: `now`, `connect`, `listener` or `restart`
+/// @param key The name of the setting, such as `limits.queue-messages`.
+/// @param before The old value in the syntax of the configuration file, with secrets masked and
+///   service URLs shortened. Null if the setting had no value.
+/// @param after The new value in the syntax of the configuration file, with secrets masked and
+///   service URLs shortened. Null if the setting no longer has a value.
+/// @param effect When the change takes effect: `now` (immediately), `connect` (for new
+///   connections), `listener` (immediately, by restarting the listener) or `restart` (when the node
+///   restarts).
 public record ConfigurationChange(
     String key, @Nullable String before, @Nullable String after, String effect) {}

@@ -2,26 +2,42 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// One key of a node's configuration.
+/// One setting of a node, with its value, origin and description. Listed by `GET
+/// /api/v1/configuration`.
 ///
-/// @param key like `limits.queue-messages`, or `listeners.0.bind` for an entry of a list
-/// @param value in effect, as it would be written, secrets masked and URLs of services shortened;
-///   whole for administrators where the API set it; null: none
-/// @param pending the value after a restart; null: the same
-/// @param origin `default`, `api`, `file`, `environment` or `option`
-/// @param where the place in the file with line and column, the variable, the option, or the
-///   revision
-/// @param file of the origin `file`
-/// @param line of the origin `file`
-/// @param list that the key belongs to, which is set as a whole; null: none
-/// @param unit of plain numbers: `bytes` or `seconds`; null: they have none
-/// @param standard the default; null: none
-/// @param effect when a change holds: `now`, `connect`, `listener` or `restart`
-/// @param setBy who may set it: the `file` alone, an `administrator` whom no scopes bound, or also
-///   a key with the `scope` `configuration:write`
-/// @param settable whether this API can change it
-/// @param whyNot it cannot; null: it can
-/// @param meaning a sentence of the reference
+/// @param key The name of the setting, such as `limits.queue-messages`, or `listeners.0.bind` for
+///   an entry of a list.
+/// @param value The value in effect, in the syntax of the configuration file. Secrets are masked.
+///   Service URLs are shortened, unless they were set through the API and the caller is an
+///   administrator without scopes. Null if the setting has no value.
+/// @param pending The value that takes effect after a restart, or `(none)` if the setting will then
+///   have no value. Null if a restart would not change the value.
+/// @param origin The source of the newest value: `default`, `api`, `file`, `environment` or
+///   `option` (command line).
+/// @param where Where the newest value was set: the file with line and column, the environment
+///   variable, the command-line option, or the API revision. Null if `origin` is `default`.
+/// @param file The configuration file that sets the value. Null unless `origin` is `file`.
+/// @param line The line of the configuration file that sets the value, counted from 1. Null unless
+///   `origin` is `file`.
+/// @param list The list or named entry that the setting belongs to, which the API sets as a whole.
+///   Null if the setting belongs to neither.
+/// @param type The type as the configuration reference describes it, such as `text`, `number`,
+///   `size`, `duration`, `true or false`, `list of text`, or the allowed values separated by
+///   commas.
+/// @param unit The unit of a value that is written as a plain number: `bytes` or `seconds`. Null if
+///   the setting has no unit.
+/// @param standard The default value, in the syntax of the configuration file or described in
+///   words. Null if there is no default.
+/// @param effect When a change takes effect: `now` (immediately), `connect` (for new connections),
+///   `listener` (immediately, by restarting the listener) or `restart` (when the node restarts).
+/// @param setBy Who may change the setting through the API: `file` (nobody), `administrator`
+///   (administrator accounts and API keys without scopes) or `scope` (also API keys with the
+///   `configuration:write` scope).
+/// @param settable Whether the API can currently change the setting.
+/// @param whyNot Why the API cannot change the setting, as a phrase that follows its name. Null if
+///   the API can change it.
+/// @param secret Whether the value is a secret, which is masked as `********`.
+/// @param meaning The description of the setting from the configuration reference.
 public record ConfigurationKey(
     String key,
     @Nullable String value,
@@ -40,7 +56,8 @@ public record ConfigurationKey(
     @Nullable String whyNot,
     boolean secret,
     String meaning) {
-  /// As in release 5b12257.
+  /// Creates a setting whose `setBy` is `administrator` if it is settable and otherwise `file`, for
+  /// programs written for earlier releases.
   public ConfigurationKey(
       String key,
       @Nullable String value,

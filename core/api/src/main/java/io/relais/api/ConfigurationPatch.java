@@ -3,8 +3,10 @@ package io.relais.api;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// Changes of the configuration, all or none of which are made.
+/// A request to change settings atomically: either all changes are applied, or none. Accepted by
+/// `PATCH /api/v1/configuration`.
 ///
-/// @param changes by key: a value, as text, number, switch or a list of them or of sections; null:
-///   what the API set is taken back
+/// @param changes The new values by setting name, with at least one entry. A value is a string,
+///   number, boolean, object or array. Lists and named entries are replaced as a whole. A null
+///   value removes what was set through the API, and `********` keeps a stored secret.
 public record ConfigurationPatch(Map<String, JsonNode> changes) {}

@@ -6,13 +6,19 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a change of the configuration did, or would do.
+/// The result of a configuration change, or of its dry run. Returned by `PATCH
+/// /api/v1/configuration`, `POST /api/v1/configuration/reload` and `POST
+/// /api/v1/configuration/revisions/{number}/revert`.
 ///
-/// @param revision that it made; null: none, since nothing was to be kept
-/// @param changes of what is in effect or comes into effect
-/// @param restart the keys among them that need one
-/// @param missing nodes of the cluster that did not answer; null: none
-/// @param warnings data that the change deletes or strands, and clients that it affects
+/// @param revision The number of the revision that was created, or of the current revision if the
+///   request changes no stored value. Null for a reload, for a dry run that would create a
+///   revision, and if no revision exists.
+/// @param changes The settings whose values change, either now or after a restart.
+/// @param restart The names of the changed settings that take effect only after a restart.
+/// @param missing The names of the cluster nodes that did not respond to a reload. Null if all
+///   nodes responded, and for other requests.
+/// @param warnings Warnings about data that the change deletes or strands, and about clients that
+///   it affects.
 public record ConfigurationResult(
     @Nullable Long revision,
     List<ConfigurationChange> changes,
@@ -23,7 +29,7 @@ public record ConfigurationResult(
     warnings = requireNonNullElse(warnings, List.of()); // an older node sends none
   }
 
-  /// As in release 1.1.0.
+  /// Creates a result without warnings, for programs written for earlier releases.
   public ConfigurationResult(
       @Nullable Long revision,
       List<ConfigurationChange> changes,
@@ -32,7 +38,7 @@ public record ConfigurationResult(
     this(revision, changes, restart, missing, List.of());
   }
 
-  /// As in release 5b12257.
+  /// Creates a result without missing nodes or warnings, for programs written for earlier releases.
   public ConfigurationResult(
       @Nullable Long revision, List<ConfigurationChange> changes, List<String> restart) {
     this(revision, changes, restart, null);

@@ -6,14 +6,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// A change of the configuration that was made by the API.
+/// A configuration change that was made through the API. Returned by `GET
+/// /api/v1/configuration/revisions` and `GET /api/v1/configuration/revisions/{number}`. Relais
+/// keeps the newest 200 revisions.
 ///
-/// @param number from 1
-/// @param by the account, or the name of a key
-/// @param reverted the revision whose values these are again; null: this was no revert
-/// @param changes of what was in effect, before and after
-/// @param values all that the API has set since, by key, without secrets; null in lists of
-///   revisions
+/// @param number The revision number, counted from 1.
+/// @param at When the change was made.
+/// @param by Who made the change: an account name, or `key NAME` for an API key.
+/// @param address The network address that the request came from.
+/// @param reverted The number of the revision whose values this revision restored, or 0 if it reset
+///   all changes made through the API. Null if this revision is not a revert.
+/// @param changes The settings that changed, with their old and new values. After 500 settings, a
+///   final entry says how many more there were.
+/// @param values All values that are set through the API as of this revision, by setting name and
+///   without secrets. Null in lists of revisions.
 public record ConfigurationRevision(
     long number,
     Instant at,

@@ -2,5 +2,9 @@ package io.relais.api;
 
 import java.util.List;
 
-/// What looks wrong about the configuration of a node, as `relais config check` says it.
+/// Likely mistakes in the configuration of a node. Returned by `GET
+/// /api/v1/configuration/warnings`.
+///
+/// @param warnings The warnings, worded as `relais config check` prints them. Empty if there are
+///   none.
 public record ConfigurationWarnings(List<String> warnings) {}

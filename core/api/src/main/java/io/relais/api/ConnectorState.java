@@ -3,16 +3,28 @@ package io.relais.api;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A bridge or a source. Its counters begin when it starts on a node.
+/// The status and counters of a bridge or source. Listed by `GET /api/v1/bridges` and `GET
+/// /api/v1/sources`. In a cluster, the leader runs all bridges and sources.
 ///
-/// @param type `mqtt`, `kafka`, `rabbitmq` or `redis`
-/// @param setIn where it is set, if the API cannot change it
-/// @param failing whether messages cannot flow now
-/// @param received messages that it has published here
-/// @param sent messages that a bridge has published at the other broker
-/// @param rejected messages that it could not pass on
-/// @param backlog messages that wait here for the other broker of a bridge
-/// @param node the node that runs it
+/// @param name The name of the bridge or source.
+/// @param type The type of the remote system. The built-in types are `mqtt`, `kafka`, `rabbitmq`
+///   and `redis`.
+/// @param address The address of the remote system, for display.
+/// @param setIn Where the bridge or source is configured outside the API, such as a position in the
+///   configuration file. The API cannot change it in that case. Null if it is configured through
+///   the API.
+/// @param connected Whether it is connected to the remote system.
+/// @param failing Whether a problem currently prevents messages from flowing.
+/// @param received The number of messages that it has received and published locally since it
+///   started on this node.
+/// @param sent The number of messages that a bridge has published to the remote broker since it
+///   started on this node.
+/// @param rejected The number of messages that it could not forward since it started on this node.
+/// @param backlog The number of messages that are queued locally for the remote broker of a bridge.
+///   Always 0 for a source.
+/// @param lastError The most recent error message. Null if there has been no error.
+/// @param lastErrorAt When the most recent error occurred. Null if there has been no error.
+/// @param node The name of the node that runs the bridge or source.
 public record ConnectorState(
     String name,
     String type,

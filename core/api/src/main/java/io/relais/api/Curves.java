@@ -5,13 +5,22 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The values of one field over time.
+/// The values of one field over time, with one curve per series. Returned by `GET
+/// /api/v1/history/query`.
 ///
-/// @param stepMillis the time that a point covers; 0: the points are not aggregated
-/// @param upTo this node has written the messages that arrived before this time
-/// @param truncated whether more series or points match than an answer can have
-/// @param gaps times in the range in which this node has missed messages
-/// @param aggregate that of the query
+/// @param series The curves of the matching series. A response has up to 100 series and 100,000
+///   points.
+/// @param from The start of the queried time range, inclusive.
+/// @param to The end of the queried time range, exclusive.
+/// @param stepMillis The aggregation interval, in milliseconds. 0 if the points are not aggregated.
+/// @param upTo The time up to which the responding node's history is complete. All messages that
+///   arrived earlier have been written, except for those in `gaps`.
+/// @param truncated Whether more series or points match than fit in the response.
+/// @param gaps The periods in the time range during which the responding node's history missed
+///   messages.
+/// @param aggregate The aggregate function of the query: `mean`, `time-weighted-mean`, `min`,
+///   `max`, `last`, `count`, `sum`, `increase`, `p1` to `p99`, `changes` or `none`. Null only in
+///   responses from earlier releases.
 public record Curves(
     List<Curve> series,
     Instant from,
@@ -21,6 +30,7 @@ public record Curves(
     boolean truncated,
     List<Gap> gaps,
     @Nullable String aggregate) {
+  /// Creates a result that does not name its aggregate, for programs written for earlier releases.
   public Curves(
       List<Curve> series,
       Instant from,
@@ -32,10 +42,17 @@ public record Curves(
     this(series, from, to, stepMillis, upTo, truncated, gaps, null);
   }
 
-  /// @param points each `[epochMillis, value]`, oldest first. Steps without a value are left out.
-  ///   With the aggregates `last`, `changes` and `none`, a value can be a string. With `changes`, a
-  ///   third element `true` means that changes before the next point are omitted
+  /// The values of one series over time.
+  ///
+  /// @param tags The tag values that identify the series, by tag name.
+  /// @param points The points as `[epochMillis, value]`, oldest first. Steps without a value are
+  ///   omitted. With the `last`, `changes` and `none` aggregates, a value can be a string. With
+  ///   `changes`, a third element `true` means that changes before the next point are omitted.
   public record Curve(Map<String, String> tags, List<List<Object>> points) {}
 
+  /// A period during which a node's history missed messages, by their time of arrival.
+  ///
+  /// @param from The start of the period.
+  /// @param to The end of the period.
   public record Gap(Instant from, Instant to) {}
 }

@@ -6,19 +6,36 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is known about a client ID, also if it has no session.
+/// The recent activity of a client ID, even if it has no session. Returned by `GET /api/v1/devices`
+/// and `GET /api/v1/devices/{clientId}`. Each node keeps this activity in memory, and loses it on
+/// restart. For devices that announce themselves through discovery messages, see
+/// [DiscoveredDevice].
 ///
-/// @param lastSeen when its last packet arrived. Like address, username and node, it comes from the
-///   latest accepted connection; null: none is remembered
-/// @param reason why it left or, in the state `refused`, why it was refused
-/// @param duplicate whether two devices seem to use this ID, and disconnect each other
-/// @param refusedLogin the latest one with this ID. It may come from somebody else
-/// @param refusedMessage or a subscription, with the reason `subscription-not-authorized` or
-///   `subscription-refused`
-/// @param connections the latest ones, newest first
-/// @param values the latest sampled message of each topic, newest first. A list of devices has only
-///   the first
-/// @param missing nodes that did not answer a call for this one device; null: none
+/// @param clientId The client ID. Refused logins with an empty or unknown client ID share the entry
+///   `(no client ID)`.
+/// @param state Whether the device is connected, is offline, or has only been refused.
+/// @param lastSeen When the last packet of the latest accepted connection arrived. Null if no
+///   connection is remembered.
+/// @param address The client address of the latest accepted connection. Null if no connection is
+///   remembered.
+/// @param username The user name of the latest accepted connection. Null if the client was
+///   anonymous, or no connection is remembered.
+/// @param node The name of the node that accepted the latest connection. Null if no connection is
+///   remembered.
+/// @param reason Why the latest connection ended or, in the `refused` state, why the login was
+///   refused. Examples are `connection-lost` and `keep-alive-timeout`. Null if the device is
+///   connected, or the reason is unknown.
+/// @param duplicate Whether two devices seem to share this client ID and disconnect each other.
+///   True if the session was taken over at least four times in the last two minutes.
+/// @param refusedLogin The latest refused login with this client ID, which may have come from a
+///   different device. Null if none is remembered.
+/// @param refusedMessage A recently refused message or subscription. A subscription has the reason
+///   `subscription-not-authorized` or `subscription-refused`. Null if none is remembered.
+/// @param connections The last six accepted connections at most, newest first.
+/// @param values The latest sampled message on each of up to 32 topics, newest first. In a list of
+///   devices, only the newest message is included.
+/// @param missing The names of the cluster nodes that did not respond to a request for this device.
+///   Null if all nodes responded, and in a list of devices.
 public record Device(
     String clientId,
     State state,
@@ -34,17 +51,28 @@ public record Device(
     List<Value> values,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> missing) {
 
+  /// The connection state of a device.
   public enum State {
+    /// The device is connected.
     @JsonProperty("connected")
     CONNECTED,
+    /// The device was accepted earlier, and is not connected now.
     @JsonProperty("offline")
     OFFLINE,
-    /// Nothing is known but a refused login.
+    /// Nothing is known about the device except a refused login.
     @JsonProperty("refused")
     REFUSED
   }
 
-  /// @param endedAt null, like the reason, while it is open
+  /// An accepted connection of a device.
+  ///
+  /// @param connectedAt When the connection was opened.
+  /// @param endedAt When the connection ended. Null if it is still open.
+  /// @param reason Why the connection ended: `client-disconnected`, `connection-lost`, `banned`, or
+  ///   the name of an MQTT reason code, such as `session-taken-over`. Null if it is still open.
+  /// @param address The client's network address and port.
+  /// @param username The user name. Null if the client was anonymous.
+  /// @param node The name of the node that accepted the connection.
   public record Connection(
       Instant connectedAt,
       @Nullable Instant endedAt,
@@ -53,8 +81,17 @@ public record Device(
       @Nullable String username,
       String node) {}
 
-  /// @param topic null for a login
-  /// @param detail for example the rule that decided; null for viewers
+  /// A login, message or subscription that Relais refused.
+  ///
+  /// @param time When it was refused.
+  /// @param address The client's network address.
+  /// @param topic The topic of the message, or the topic filter of the subscription. Null for a
+  ///   login.
+  /// @param reason Why it was refused: the name of an MQTT reason code, such as `not-authorized`,
+  ///   or `handshake-failed`, `subscription-not-authorized` or `subscription-refused`.
+  /// @param detail An explanation, such as the access rule that decided. Null if there is none, or
+  ///   the caller may not see it. It requires the `operator` role and, for an API key with scopes,
+  ///   `users:read` for logins or `authorization:read` for other refusals.
   public record Refusal(
       Instant time,
       String address,
@@ -62,9 +99,17 @@ public record Device(
       String reason,
       @Nullable String detail) {}
 
-  /// @param payload its beginning; null, like the encoding, if the caller may not subscribe
-  /// @param mayBeOutdated whether the device has since published more than Relais has sampled
-  /// @param payloadBytes its full size
+  /// The latest sampled message that a device published on a topic.
+  ///
+  /// @param topic The topic.
+  /// @param time When the message arrived.
+  /// @param payload Up to the first 512 bytes of the payload, encoded as `encoding` specifies. Null
+  ///   if the caller lacks the `operator` role or the `subscribe:read` scope.
+  /// @param encoding The encoding of `payload`: `text` or `base64`. Null if the caller may not see
+  ///   the payload.
+  /// @param payloadBytes The size of the whole payload, in bytes.
+  /// @param mayBeOutdated Whether the device has since published messages that Relais did not
+  ///   sample, so that a newer value may exist.
   public record Value(
       String topic,
       Instant time,

@@ -2,15 +2,15 @@ package io.relais.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// Which way a packet went.
+/// The direction of a packet in a timeline or trace.
 public enum Direction {
-  /// From the client.
+  /// A packet from the client to the broker.
   @JsonProperty("in")
   IN,
-  /// To the client.
+  /// A packet from the broker to the client.
   @JsonProperty("out")
   OUT,
-  /// No packet, but what became of the client or the message.
+  /// Not a packet, but a note on what happened to the client or a message.
   @JsonProperty("note")
   NOTE
 }

@@ -9,17 +9,37 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// A device that has announced itself, or that a gateway like Zigbee2MQTT has announced.
+/// A device that is announced through Home Assistant discovery, Tasmota discovery or Homie, either
+/// by itself or by a gateway such as Zigbee2MQTT. Returned by `GET /api/v1/discovery/devices` and
+/// `GET /api/v1/discovery/devices/{device}`.
 ///
-/// @param lastSeen when its last value arrived; null: none is known
-/// @param silentSinceStart whether that was before this node started
-/// @param clientId the client that carries its messages
-/// @param ghost whether it is still announced, but has long been silent
-/// @param detached whether its topics have changed, so that a rule of its history gets no values
-/// @param announcedName null: nobody has renamed it
-/// @param status that of the main value that needs a person most, or else its availability
-/// @param problem why its availability cannot be read
-/// @param batteryLow whether it reports a low battery, or a charge of at most 20 %
+/// @param id The device ID, such as `ha:pump`. It is not an MQTT client ID.
+/// @param name The name that an operator has given the device, or else the name that it announces.
+/// @param model The model that the device announces.
+/// @param availability Whether the device is online.
+/// @param lastSeen When the device's last value arrived. Null if no value is known.
+/// @param silentSinceStart Whether the device's last value arrived before the responding node
+///   started. False if no value is known.
+/// @param clientId The ID of the MQTT client that publishes the device's messages, which can be a
+///   gateway. Null if it is unknown.
+/// @param ghost Whether the device is still announced, but has been silent for longer than
+///   `admin.ghost-after` (seven days by default).
+/// @param detached Whether the device's topics or templates have changed, so that a data rule that
+///   records it no longer gets values.
+/// @param entities The device's values and controls, most important first.
+/// @param announcedName The name that the device announces. Null if it is the same as `name`.
+/// @param room The room that an operator has chosen, or else the room that the device suggests.
+///   Null if the device has no room.
+/// @param hidden Whether an operator has hidden the device. Null only in responses from earlier
+///   releases.
+/// @param status The overall status: the most urgent problem of the device's main entities, a
+///   hazard reported by any entity, or else the status that follows from its availability. Null
+///   only in responses from earlier releases.
+/// @param problem Why the device's availability cannot be read, or which recorded values it no
+///   longer announces. Null if there is no problem, or the caller lacks the `operator` role or the
+///   `subscribe:read` scope.
+/// @param batteryLow Whether the device reports a low battery, or a charge of 20% or less. Null
+///   only in responses from earlier releases.
 public record DiscoveredDevice(
     String id,
     String name,
@@ -37,6 +57,7 @@ public record DiscoveredDevice(
     @JsonInclude(NON_NULL) @Nullable ValueStatus status,
     @JsonInclude(NON_NULL) @Nullable String problem,
     @JsonInclude(NON_NULL) @Nullable Boolean batteryLow) {
+  /// Creates a device without a battery status, for programs written for earlier releases.
   public DiscoveredDevice(
       String id,
       String name,
@@ -72,6 +93,8 @@ public record DiscoveredDevice(
         null);
   }
 
+  /// Creates a device in which all components after `entities` are null, for programs written for
+  /// earlier releases.
   public DiscoveredDevice(
       String id,
       String name,
@@ -101,34 +124,56 @@ public record DiscoveredDevice(
         null);
   }
 
+  /// Whether a discovered device is online, judging by its availability topics and recent messages.
   public enum Availability {
+    /// The device reports that it is online, or has sent a value recently.
     @JsonProperty("online")
     ONLINE,
+    /// The device is reported offline, all of its values have expired, or its last report is
+    /// outdated.
     @JsonProperty("offline")
     OFFLINE,
+    /// Nothing shows whether the device is online.
     @JsonProperty("unknown")
     UNKNOWN,
+    /// The device is in deep sleep. It counts as offline after 25 hours.
     @JsonProperty("asleep")
     ASLEEP
   }
 
-  /// One of its values. The most telling ones come first.
+  /// One value or control of a discovered device, such as a temperature or a switch.
   ///
-  /// @param topic empty: it reports no state, like a button
-  /// @param deviceClass as in Home Assistant, like `temperature` or `door`
-  /// @param minor whether it is a setting or a diagnostic
-  /// @param binary whether the value is true for on and false for off. The history has 1 and 0
-  /// @param readable false: Relais does not understand its template
-  /// @param recordable whether the history of the device takes it. It takes no settings
-  /// @param value null: there is none, or the caller may not subscribe
-  /// @param history where a data rule stores it; null: none does
-  /// @param id unique within its device
-  /// @param problem why it has no value
-  /// @param alarms the titles of those that are active for it
-  /// @param control null: it takes no commands, or the caller may not send them
-  /// @param nameTerms the English terms in `name` that Relais chose, like `Switch` in `Switch 2`. A
-  ///   client may translate them. The rest of the name comes from the device
-  /// @param stateClass as in Home Assistant, like `total_increasing` for a meter
+  /// @param name The display name of the entity.
+  /// @param topic The topic on which the entity reports its state. Empty if it reports no state, as
+  ///   with a button.
+  /// @param unit The unit of the value, such as `°C`. Null if it has no unit.
+  /// @param deviceClass The Home Assistant device class, such as `temperature` or `door`. Empty if
+  ///   there is none.
+  /// @param minor Whether the entity is a setting or a diagnostic, rather than a main value.
+  /// @param binary Whether the value is a boolean, with true for on and false for off. The history
+  ///   stores it as 1 and 0.
+  /// @param readable Whether Relais can read the value. False if its template or topic is not
+  ///   supported.
+  /// @param recordable Whether the value is included when the device's history is recorded.
+  ///   Settings are never included.
+  /// @param value The current value: a number, string or boolean. Null if no value is known, or the
+  ///   caller lacks the `operator` role or the `subscribe:read` scope.
+  /// @param history Where a data rule stores the value in the history. Null if no rule stores it.
+  /// @param id The entity ID, which is unique within the device. Null only in responses from
+  ///   earlier releases.
+  /// @param status How far the value can be trusted. Null only in responses from earlier releases.
+  /// @param updatedAt When the value last arrived. Null if no value has arrived.
+  /// @param problem Why the entity has no value, or why its commands cannot be used. Null if there
+  ///   is no problem, or the explanation could reveal a payload that the caller may not see.
+  /// @param alarms The titles of the active alarms on the value. Null only in responses from
+  ///   earlier releases.
+  /// @param control The commands that the entity accepts. Null if it has no usable commands, or the
+  ///   caller lacks the `operator` role or the `publish:write` scope.
+  /// @param nameTerms The English terms in `name` that Relais chose, such as `Switch` in `Switch
+  ///   2`. A user interface may translate these terms. The rest of the name comes from the device.
+  ///   Null only in responses from earlier releases.
+  /// @param stateClass The Home Assistant state class, such as `total_increasing` for a meter. Null
+  ///   if none is announced.
   public record Entity(
       String name,
       String topic,
@@ -148,6 +193,8 @@ public record DiscoveredDevice(
       @JsonInclude(NON_NULL) @Nullable DeviceControl control,
       @JsonInclude(NON_NULL) @Nullable List<String> nameTerms,
       @JsonInclude(NON_NULL) @Nullable String stateClass) {
+    /// Creates an entity without name terms or a state class, for programs written for earlier
+    /// releases.
     public Entity(
         String name,
         String topic,
@@ -186,6 +233,8 @@ public record DiscoveredDevice(
           null);
     }
 
+    /// Creates an entity in which all components after `history` are null, for programs written for
+    /// earlier releases.
     public Entity(
         String name,
         String topic,

@@ -2,9 +2,16 @@ package io.relais.api;
 
 import java.util.List;
 
-/// What keeps devices out of the list of discovered ones.
+/// The problems that keep devices out of the list of discovered devices. Returned by `GET
+/// /api/v1/discovery/problems`.
 ///
-/// @param limitReached whether Relais has left out messages or devices
+/// @param invalid Up to 1,000 discovery messages that Relais cannot use.
+/// @param limitReached Whether Relais has ignored messages or devices because a discovery limit was
+///   reached.
 public record DiscoveryProblems(List<Invalid> invalid, boolean limitReached) {
+  /// An invalid discovery message.
+  ///
+  /// @param topic The topic of the message.
+  /// @param reason What is wrong with the message.
   public record Invalid(String topic, String reason) {}
 }

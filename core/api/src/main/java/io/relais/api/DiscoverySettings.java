@@ -6,14 +6,20 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The settings that apply to all discovered devices.
+/// The settings that apply to all discovered devices. Returned by `GET /api/v1/discovery/settings`.
 ///
-/// @param prefix of the discovery messages of Home Assistant
-/// @param ignored patterns for names, models and IDs, in which `*` is any text
-/// @param history topic filters. Relais records the values below them automatically
-/// @param proposed filters that cover today's values
-/// @param problem why a device is not recorded as these settings say
-/// @param sinks the sinks that also get the recorded values; left out if there are none
+/// @param prefix The topic prefix of Home Assistant discovery messages, as set in
+///   `admin.discovery-prefix`.
+/// @param ignored Patterns for the names, models and IDs of devices to ignore, in which `*` matches
+///   any sequence of characters. Devices that are in use are never ignored.
+/// @param history The topic filters for automatic recording. Relais records the device values whose
+///   topics match.
+/// @param proposed Up to 200 suggested topic filters that cover the recordable values of the
+///   current devices.
+/// @param problem Why a device is not recorded as these settings specify. Null if there is no
+///   problem.
+/// @param sinks The names of the sinks that also receive the automatically recorded values. Null if
+///   there are none.
 public record DiscoverySettings(
     String prefix,
     List<String> ignored,
@@ -21,6 +27,7 @@ public record DiscoverySettings(
     List<String> proposed,
     @Nullable String problem,
     @JsonInclude(NON_NULL) @Nullable List<String> sinks) {
+  /// Creates settings without sinks.
   public DiscoverySettings(
       String prefix,
       List<String> ignored,
@@ -30,15 +37,32 @@ public record DiscoverySettings(
     this(prefix, ignored, history, proposed, problem, null);
   }
 
+  /// A request to replace the patterns for devices to ignore. Accepted by `PUT
+  /// /api/v1/discovery/ignored`.
+  ///
+  /// @param patterns Up to 200 case-insensitive patterns for device names, models and IDs, such as
+  ///   `Toyota-*`, with up to 200 characters each. `*` matches any sequence of characters. Devices
+  ///   that are in use are never ignored.
   public record Ignored(List<String> patterns) {}
 
-  /// @param sinks the sinks that also get the recorded values; left out: no change
+  /// A request to set which devices are recorded automatically, including future devices. Accepted
+  /// by `PUT /api/v1/discovery/history`.
+  ///
+  /// @param filters Up to 200 topic filters, which replace the current ones. Relais records the
+  ///   device values whose topics match.
+  /// @param sinks The names of the sinks that also receive the recorded values. If null or omitted,
+  ///   the sinks are unchanged.
   public record Recorded(
       List<String> filters, @JsonInclude(NON_NULL) @Nullable List<String> sinks) {
+    /// Creates a request that leaves the sinks unchanged.
     public Recorded(List<String> filters) {
       this(filters, null);
     }
   }
 
+  /// The result of removing several discovered devices. Returned by `DELETE
+  /// /api/v1/discovery/devices`.
+  ///
+  /// @param devices The number of devices that were removed.
   public record Removed(int devices) {}
 }

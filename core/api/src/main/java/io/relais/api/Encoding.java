@@ -2,13 +2,16 @@ package io.relais.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/// How a payload stands in JSON.
+/// How an MQTT payload is represented in JSON. Responses use `text` if the payload is valid UTF-8,
+/// and otherwise `base64`.
 public enum Encoding {
+  /// The payload is a string, which stands for its UTF-8 bytes.
   @JsonProperty("text")
   TEXT,
+  /// The payload is a Base64-encoded string.
   @JsonProperty("base64")
   BASE64,
-  /// In requests only: the payload is a value of JSON, and is sent as its text.
+  /// The payload is any JSON value, and is published as its JSON text. Allowed only in requests.
   @JsonProperty("json")
   JSON
 }

@@ -2,17 +2,22 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// A client that might connect. Passwords are not asked for.
+/// A request to explain whether a client could connect. It needs no password. Accepted by `POST
+/// /api/v1/explain/connect`.
 ///
-/// @param clientId null: the broker makes one up
-/// @param address where it comes from; null: this machine
-/// @param listener by its name, as in `GET /api/v1/listeners`; null: the first
+/// @param clientId The client ID. If null, omitted or empty, Relais assumes an ID that the broker
+///   generates.
+/// @param username The user name. If null or omitted, the client is anonymous.
+/// @param address The client's IPv4 or IPv6 address. If null or omitted, access rules are checked
+///   for the loopback address, but address bans and `allow-local-anonymous` do not apply.
+/// @param listener The name of the listener, as in `GET /api/v1/listeners`. If null or omitted,
+///   Relais uses the first listener.
 public record ExplainConnect(
     @Nullable String clientId,
     @Nullable String username,
     @Nullable String address,
     @Nullable String listener) {
-  /// As in release 5b12257.
+  /// Creates a request without an address, for programs written for earlier releases.
   public ExplainConnect(
       @Nullable String clientId, @Nullable String username, @Nullable String listener) {
     this(clientId, username, null, listener);

@@ -3,9 +3,22 @@ package io.relais.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/// A message that somebody might publish.
+/// A request to explain what would happen to a message, without publishing it. Accepted by `POST
+/// /api/v1/explain/publish`.
 ///
-/// @param listener its name; left out: that of the connected client, or the first one
+/// @param clientId The client ID of the publisher. If this client is connected and `username`,
+///   `address` and `listener` are all omitted, Relais uses the identity of its connection. If null
+///   or omitted, no particular client ID is assumed.
+/// @param username The user name of the publisher. If null or omitted, the publisher is anonymous,
+///   unless the identity of a connected client is used.
+/// @param address The IPv4 or IPv6 address of the publisher. If null or omitted, Relais assumes the
+///   loopback address, unless the identity of a connected client is used.
+/// @param topic The topic of the message, without wildcards. If null or omitted, the request is
+///   rejected.
+/// @param qos The QoS level: 0, 1 or 2. If null or omitted, the default is 0.
+/// @param retain Whether the message has the retain flag. If null or omitted, the default is false.
+/// @param listener The name of the publisher's listener. If null or omitted, Relais assumes the
+///   first listener, unless the identity of a connected client is used.
 public record ExplainPublish(
     @Nullable String clientId,
     @Nullable String username,
@@ -14,6 +27,7 @@ public record ExplainPublish(
     @Nullable Integer qos,
     @Nullable Boolean retain,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String listener) {
+  /// Creates a request that names no listener.
   public ExplainPublish(
       @Nullable String clientId,
       @Nullable String username,

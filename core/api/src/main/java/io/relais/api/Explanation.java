@@ -4,11 +4,14 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What would happen, and why.
+/// What would happen to a PUBLISH, SUBSCRIBE or CONNECT packet, and why. Returned by `POST
+/// /api/v1/explain/publish`, `POST /api/v1/explain/subscribe` and `POST /api/v1/explain/connect`.
 ///
-/// @param outcome of a PUBLISH `delivered`, `queued`, `no-subscriber`, `denied` or `dropped`; of
-///   the others `allowed` or `denied`
-/// @param missing nodes of the cluster that did not answer; null: none
+/// @param outcome The overall result. For PUBLISH it is `delivered`, `queued`, `no-subscriber`,
+///   `denied` or `dropped`. For SUBSCRIBE and CONNECT it is `allowed` or `denied`.
+/// @param steps The checks and actions that lead to the outcome, in order.
+/// @param missing The names of the cluster nodes that did not respond, so that their subscribers
+///   may be missing. Null if all queried nodes responded.
 public record Explanation(
     String outcome,
     List<Step> steps,
@@ -17,9 +20,17 @@ public record Explanation(
     steps = List.copyOf(steps);
   }
 
+  /// Creates an explanation without missing nodes.
   public Explanation(String outcome, List<Step> steps) {
     this(outcome, steps, null);
   }
 
+  /// One check or action in an explanation.
+  ///
+  /// @param step The stage of processing, such as `authentication`, `authorization`, `rewrite`,
+  ///   `match`, `deliver` or `data-rule`.
+  /// @param outcome The result of the step, such as `allowed`, `denied`, `assumed`, `matched`,
+  ///   `near-miss`, `delivered`, `queued` or `dropped`.
+  /// @param detail A description of the result in English, such as the access rule that decided.
   public record Step(String step, String outcome, String detail) {}
 }

@@ -3,16 +3,21 @@ package io.relais.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/// What a page that signs people in may tell them.
+/// The sign-in options that a sign-in page can offer. Returned by `GET /api/v1/session/first`,
+/// which needs no token.
 ///
-/// @param known whether `admin` gets in with the password `public`, from where one asks, to set
-///   another one
-/// @param expired true if that was so, but its hour is over; otherwise null
-/// @param singleSignOn the name of the provider; null: there is none
+/// @param known Whether the caller can sign in as `admin` with the initial password `public`, in
+///   order to set a new password. This works only for local requests to a new node, in the first
+///   hour after it starts.
+/// @param expired True if the caller could have used the initial password, but its hour has passed.
+///   Otherwise null.
+/// @param singleSignOn The name of the single sign-on provider. Null if single sign-on is not
+///   enabled.
 public record FirstPassword(
     boolean known,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean expired,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String singleSignOn) {
+  /// Creates a response without an expired password or a single sign-on provider.
   public FirstPassword(boolean known) {
     this(known, null, null);
   }

@@ -5,10 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// How metrics were.
+/// Past values of broker metrics, for up to the last day. Returned by `GET
+/// /api/v1/metrics/history`. In a cluster, the values of all nodes are combined unless the request
+/// selects a `node`. For the telemetry history, see [Curves].
 ///
-/// @param stepSeconds between points
-/// @param missing nodes of the cluster that did not answer; null: none
+/// @param stepSeconds The interval between points, in seconds. Relais keeps a sample every 5
+///   seconds for an hour, and every 60 seconds for a day.
+/// @param series One series for each requested metric, in the order of the request.
+/// @param missing The names of the cluster nodes that did not respond. Null if all nodes responded.
 public record History(
     int stepSeconds,
     List<Series> series,
@@ -17,12 +21,15 @@ public record History(
     series = List.copyOf(series);
   }
 
-  /// As in release 5b12257.
+  /// Creates a history without missing nodes, for programs written for earlier releases.
   public History(int stepSeconds, List<Series> series) {
     this(stepSeconds, series, null);
   }
 
-  /// @param name of a gauge, or of a counter, whose points are its rate each second
-  /// @param points `[[epochMillis, value], ...]`, the oldest first
+  /// The past values of one metric.
+  ///
+  /// @param name The name of the counter or gauge, such as `messagesReceived`.
+  /// @param points The points as `[epochMillis, value]`, oldest first. For a counter, each value is
+  ///   a rate per second.
   public record Series(String name, JsonNode points) {}
 }

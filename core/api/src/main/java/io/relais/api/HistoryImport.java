@@ -5,30 +5,49 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What an import has done.
+/// The result of importing a file into the history, or of a dry run. Returned by `POST
+/// /api/v1/history/import`.
 ///
-/// @param points in the file, also those that the history had already
-/// @param rejected points of the rule that reached a limit of the history meanwhile
-/// @param skipped points that are not stored, wholly or in part, because summaries cover them
-/// @param summarized other points of which only summaries will remain, because of their age
+/// @param points The number of points in the file, including points that the history already had.
+/// @param rejected The number of the data rule's points that the history rejected during the import
+///   because it reached a limit. This can include points from live messages. Always 0 for a dry
+///   run.
+/// @param reading How Relais interpreted the file. Null only in responses from earlier releases.
+/// @param skipped The number of points that are skipped, wholly or in part, because 15-minute
+///   summaries already cover their series and times.
+/// @param summarized The number of other points that are older than the retention for points, so
+///   that only their 15-minute summaries will remain.
 public record HistoryImport(
     long points, long rejected, @Nullable Reading reading, long skipped, long summarized) {
-  /// As in release 1.2.0.
+  /// Creates a result without skipped or summarized points, for programs written for earlier
+  /// releases.
   public HistoryImport(long points, long rejected, @Nullable Reading reading) {
     this(points, rejected, reading, 0, 0);
   }
 
+  /// Creates a result without a reading and without skipped or summarized points, for programs
+  /// written for earlier releases.
   public HistoryImport(long points, long rejected) {
     this(points, rejected, null);
   }
 
-  /// How the file was read.
+  /// How Relais interpreted an imported file.
   ///
-  /// @param time its columns, and their format if that is not a usual one
-  /// @param timeZone of times without an offset
-  /// @param series how many, counted up to 100,000
-  /// @param fields each with `number`, `text` or both, and with its unit
-  /// @param notes what was left out, converted or guessed
+  /// @param format The detected format: `CSV`, `CSV of InfluxDB 1`, `CSV of InfluxDB 2`, `JSON`,
+  ///   `Parquet` or `line protocol`. If the file is not UTF-8, its character set follows, as in
+  ///   `CSV in windows-1252`.
+  /// @param time A description of where the times come from: the time columns, followed by their
+  ///   format or date order if that was specified or had to be detected.
+  /// @param timeZone The time zone that was used for times without an offset.
+  /// @param from The time of the earliest point. Null if the file has no points.
+  /// @param to The time of the latest point. Null if the file has no points.
+  /// @param series The number of series in the file, counted up to 100,000.
+  /// @param tags The names of the tags, sorted.
+  /// @param fields The type and unit of each field by field name, such as `number`, `number in °C`,
+  ///   `text` or `number and text`. For a database, the types are `floats`, `integers`, `booleans`
+  ///   and `strings`.
+  /// @param notes Notes on what was left out, converted or guessed.
+  /// @param firstRows A preview of up to five points from the start of the file.
   public record Reading(
       String format,
       String time,
