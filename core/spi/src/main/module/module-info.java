@@ -1,3 +1,4 @@
+/// The interfaces that Relais plugins implement, and a toolkit for writing sinks.
 module io.relais.spi {
   requires static org.jspecify;
 

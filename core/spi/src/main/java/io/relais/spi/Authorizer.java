@@ -2,60 +2,131 @@ package io.relais.spi;
 
 import java.io.IOException;
 
-/// A policy: decides what clients may do. Something is allowed only if the access rules and all
-/// authorizers allow it. Each method allows everything, unless you override it.
+/// Decides which clients may connect, publish and subscribe.
 ///
-/// Several threads call it at once, and it may wait: meanwhile, Relais reads nothing more from that
-/// client. If it throws or takes longer than `limits.plugin-timeout`, nothing is acknowledged, and
-/// the client is disconnected so that it tries again.
+/// An action is allowed only if the access rules and all authorizers allow it. Relais checks the
+/// access rules first, and stops at the first denial. Each method allows everything unless you
+/// override it.
+///
+/// Relais may repeat a check, for example after the access rules have changed. The *Explain* tool
+/// also calls these methods, for actions that do not take place. A call therefore does not mean
+/// that a client has acted. To observe clients, use [Broker#onEvent].
+///
+/// # Lifecycle
+///
+/// At startup, each node creates its own authorizer with [Settings#open]. A configuration reload
+/// does not replace the authorizer, so changed settings take effect after a restart. At shutdown,
+/// Relais calls [#close] after it has disconnected the clients.
+///
+/// Relais never closes an authorizer that was passed to the builder of an embedded broker.
+///
+/// # Threads
+///
+/// Implementations must be thread-safe. Up to 64 calls of each method run concurrently, never on an
+/// event loop. A call may block, but Relais reads no further packets from a client while one of its
+/// packets waits for a decision. A call must return within `limits.plugin-timeout` (5 seconds by
+/// default), which includes any wait for a free thread. Relais interrupts a call that exceeds this
+/// limit.
+///
+/// # Failures
+///
+/// If a call throws or times out, Relais does not acknowledge the packet, so that the client can
+/// try again:
+///
+/// - A client that is connecting is refused with reason code 0x88 (Server unavailable).
+/// - After a SUBSCRIBE, or a PUBLISH with QoS 1 or 2, the client is disconnected with reason code
+///   0x89 (Server busy).
+/// - A message with QoS 0 is dropped, and the client stays connected.
+///
+/// This counts as a [plugin failure][Plugin], unless the exception is a [TryLater]. To deny an
+/// action, return false instead of throwing.
 public interface Authorizer extends AutoCloseable {
-  /// The keys of `authorization.NAME`.
+  /// The settings in the `authorization.NAME` section. Implement this interface with a record, and
+  /// list the record in an [Extension]. These settings cannot be changed through the REST API.
   interface Settings {
-    /// @throws IOException with a message for the operator. The node does not start then
+    /// Creates the authorizer. This method may block for up to one minute. If it throws or times
+    /// out, the node does not start.
+    ///
+    /// `relais config check` also calls this method, and then closes the authorizer.
+    ///
+    /// @return An authorizer that is ready for use.
+    /// @throws IOException If the authorizer cannot be created. Operators see the message.
     Authorizer open() throws IOException;
   }
 
-  /// There is no decision now, for example because a database is away. The client is treated as
-  /// after any other exception, but the plugin does not count as failing. An [Authenticator] can
-  /// throw it too.
+  /// Signals that no decision is possible at the moment, for example because a database is
+  /// unreachable. Relais treats the client as it does after any other exception, but records no
+  /// plugin failure. An [Authenticator] can throw this exception too.
   final class TryLater extends Exception {
     private static final long serialVersionUID = 1;
 
+    /// Creates the exception, without a stack trace.
+    ///
+    /// @param reason Why no decision is possible.
     public TryLater(String reason) {
       super(reason, null, false, false);
     }
   }
 
-  /// Called after the login.
+  /// Decides whether a client may connect. Relais calls this method after the client has logged in,
+  /// and again if the access rules or the client's identity change while it is connected.
+  ///
+  /// @param client The client, with its user name and groups.
+  /// @return True to allow the connection. False refuses or disconnects the client with reason code
+  ///   0x87 (Not authorized).
+  /// @throws Exception If no decision is possible.
   default boolean mayConnect(Client client) throws Exception {
     return true;
   }
 
-  /// Called for each message, and at CONNECT for the will.
+  /// Decides whether a client may publish a message. Relais calls this method for each message,
+  /// unless [#isStable] lets it reuse a decision, and at CONNECT for the will message.
   ///
-  /// @param topic after rewriting, and without the prefix `$delayed/SECONDS/`
+  /// A denied message is dropped. At QoS 1 and 2, an MQTT 5 client gets reason code 0x87 (Not
+  /// authorized), and an MQTT 3 client gets a normal acknowledgement. If the will is denied, the
+  /// client connects without a will.
+  ///
+  /// @param client The publisher.
+  /// @param topic The topic after rewriting, and without a `$delayed/SECONDS/` prefix.
+  /// @param qos The QoS of the message: 0, 1 or 2.
+  /// @param retain Whether the message is to be retained.
+  /// @return True to allow the message.
+  /// @throws Exception If no decision is possible.
   default boolean mayPublish(Client client, String topic, int qos, boolean retain)
       throws Exception {
     return true;
   }
 
-  /// Called for each SUBSCRIBE, and for each subscription of a resumed session.
+  /// Decides whether a client may subscribe to a topic filter. Relais calls this method for each
+  /// filter of a SUBSCRIBE packet, and for each subscription of a resumed session.
   ///
-  /// A client that may subscribe to a filter gets all its topics. So look out for wildcards: `#`
-  /// includes `secret/key`.
+  /// Relais does not check the messages that are delivered through an allowed subscription. Take
+  /// care with wildcards: a client that may subscribe to `#` also receives `secret/key`.
   ///
-  /// @param filter without a prefix such as `$share/GROUP/`
+  /// If a subscription of a resumed session is denied, Relais keeps the subscription but delivers
+  /// no messages through it, and checks it again every five seconds.
+  ///
+  /// @param client The subscriber.
+  /// @param filter The topic filter, without a prefix such as `$share/GROUP/`.
+  /// @param qos The requested QoS: 0, 1 or 2.
+  /// @return True to allow the subscription.
+  /// @throws Exception If no decision is possible.
   default boolean maySubscribe(Client client, String filter, int qos) throws Exception {
     return true;
   }
 
-  /// Whether the same question always has the same answer while a client is connected. Relais then
-  /// does not ask again while the client publishes to the same topic, which is much faster. It
-  /// reads this once.
+  /// Returns whether the same arguments always lead to the same decision while a client is
+  /// connected. The default is false. Relais calls this method once, at startup.
+  ///
+  /// If all authorizers are stable, Relais does not call [#mayPublish] again while a client keeps
+  /// publishing to the same allowed topic, with the same QoS and retain flag. That is much faster
+  /// than a call on another thread for each message.
   default boolean isStable() {
     return false;
   }
 
+  /// Releases the authorizer's resources. Relais waits up to five seconds for this method. The
+  /// default implementation does nothing.
   @Override
   default void close() {}
 }

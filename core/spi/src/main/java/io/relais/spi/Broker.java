@@ -5,62 +5,113 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// A running node, for a plugin or the program that embeds it. Only Relais implements this. Any
-/// thread may call it, also from an interceptor or a listener. After the node has stopped, its
-/// methods throw `IllegalStateException`.
+/// A running node, as seen by a plugin or by the application that embeds it. A plugin gets the
+/// broker from [Plugin#onStart] or [Client#broker]. Only Relais implements this interface.
+///
+/// The broker is thread-safe, and can also be called from an interceptor or a listener. Methods
+/// that wait for the broker throw an [IllegalStateException] if the thread is interrupted, or if
+/// the broker does not respond within 30 seconds. The operation may still complete in both cases.
+/// After the node has stopped, all methods throw an `IllegalStateException`.
 public interface Broker {
-  /// A listener that gets one call at a time, in order, on a thread of its own. It may wait. If it
-  /// throws, that is logged.
+  /// The registration of a listener for messages or events.
+  ///
+  /// # Lifecycle
+  ///
+  /// The listener is called until you [close][#close] the registration or the node stops. A
+  /// configuration reload does not affect it. At shutdown, the listener has five seconds to process
+  /// its backlog before Relais interrupts it, and it can no longer publish.
+  ///
+  /// # Threads
+  ///
+  /// Each listener has a dedicated thread, which makes one call at a time, in order. The listener
+  /// may block, and never slows publishers down. If its backlog exceeds an eighth of the node's
+  /// memory, Relais drops further messages or events, and counts them in [#dropped].
+  ///
+  /// # Failures
+  ///
+  /// If the listener throws, Relais logs the exception and continues with the next message or
+  /// event. The call is not repeated.
   interface Listening extends AutoCloseable {
-    /// How many calls it has missed, because more than an eighth of the node's memory waited for
-    /// it.
+    /// Returns how many messages or events the listener has missed because its backlog exceeded an
+    /// eighth of the node's memory.
     long dropped();
 
-    /// Only a call that has begun still runs.
+    /// Unregisters the listener and discards its backlog. A call that has already started runs to
+    /// completion, but this method does not wait for it.
     @Override
     void close();
   }
 
-  /// Publishes a message, and returns when it is where its QoS requires. Access rules and
-  /// interceptors do not apply.
+  /// Publishes a message, and blocks until the broker has handled it as its QoS requires. This
+  /// includes storing the message if necessary, but not delivering it to subscribers. Access rules
+  /// and interceptors do not apply.
   ///
-  /// @throws IllegalArgumentException if its topic is invalid, or it is too large
-  /// @throws IllegalStateException if the broker refuses it, for example because the store is full
+  /// @throws IllegalArgumentException If the topic is invalid or reserved for the broker, a
+  ///   property is invalid, or the payload exceeds `limits.payload-bytes`.
+  /// @throws IllegalStateException If the broker refuses the message, for example because the store
+  ///   is full.
   void publish(Message message);
 
-  /// The same without waiting for the answer. The messages of one topic, QoS and retain flag stay
-  /// in order. It waits only while an eighth of the node's memory is on its way.
+  /// Publishes a message like [#publish], without waiting for the result. Messages with the same
+  /// topic, QoS and retain flag stay in order.
+  ///
+  /// This method blocks only while the messages in flight take up an eighth of the node's memory,
+  /// and then for at most 30 seconds.
+  ///
+  /// @return A future that completes when the broker has handled the message, or fails with an
+  ///   [IllegalStateException] if the broker refuses it. It never completes on an event loop.
+  /// @throws IllegalArgumentException If the message is invalid or too large.
+  /// @throws IllegalStateException If too many messages are still in flight after 30 seconds.
   CompletableFuture<Void> publishAsync(Message message);
 
-  /// Sends a message to one client, if that has a matching subscription which is not shared. It is
-  /// never retained or recorded. At QoS 1 and 2, a persistent session also gets it while it is away
-  /// or on another node. Otherwise the client must be connected to this node.
+  /// Sends a message to a single client, if that client has a matching subscription that is not
+  /// shared. The message is never retained, or recorded in a stream.
   ///
-  /// @return whether it was sent or queued
-  /// @throws IllegalStateException if the queue of a persistent session is full
+  /// At QoS 1 and 2, a persistent session also gets the message while its client is offline or
+  /// connected to another node. In all other cases, the client must be connected to this node.
+  ///
+  /// @param clientId The client ID of the recipient.
+  /// @param message The message. Its retain flag is ignored.
+  /// @return True if the message was sent or queued.
+  /// @throws IllegalArgumentException If the message is invalid or too large.
+  /// @throws IllegalStateException If the queue of the persistent session is full.
   boolean publishTo(String clientId, Message message);
 
-  /// Gets the retained messages that match a topic filter, and then each new one.
+  /// Registers a listener that receives the retained messages that match a topic filter, and then
+  /// each new matching message. In a cluster, this includes messages published on other nodes.
+  /// [Listening] describes how the listener is called.
   ///
-  /// @throws IllegalArgumentException if the filter is invalid
+  /// @param filter An MQTT topic filter. The prefixes `$share`, `$queue`, `$exclusive` and
+  ///   `$replay` are not supported.
+  /// @param listener Receives the messages.
+  /// @return The registration. Close it to unsubscribe.
+  /// @throws IllegalArgumentException If the filter is invalid.
   Listening subscribe(String filter, Consumer<Message> listener);
 
-  /// Gets the events of this node from now on. Those of one connection come in order.
+  /// Registers a listener for the events that occur on this node from now on. The events of one
+  /// connection arrive in order. [Listening] describes how the listener is called.
+  ///
+  /// @param listener Receives the events.
+  /// @return The registration. Close it to stop receiving events.
   Listening onEvent(Consumer<Event> listener);
 
-  /// The client IDs of the clients that are connected to this node, sorted.
+  /// Returns the sorted IDs of the clients that are connected to this node.
   List<String> clients();
 
-  /// The client that is connected to this node with this ID now.
+  /// Looks up a client that is currently connected to this node.
+  ///
+  /// @return The client, or an empty optional if no client with this ID is connected to this node.
   Optional<Client> client(String clientId);
 
-  /// Tells a client of this node to leave, and keeps its session.
+  /// Disconnects a client from this node, without deleting its session. An MQTT 5 client gets
+  /// reason code 0x98 (Administrative action).
   ///
-  /// @return whether it was connected
+  /// @return True if the client was connected to this node.
   boolean disconnect(String clientId);
 
-  /// Deletes the subscriptions and the queue of a client, and disconnects it.
+  /// Disconnects a client, and deletes its session, including its subscriptions and queued
+  /// messages.
   ///
-  /// @return whether it had a session
+  /// @return True if the client had a session.
   boolean endSession(String clientId);
 }

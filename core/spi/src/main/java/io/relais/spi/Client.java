@@ -8,13 +8,23 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An MQTT client, as a plugin sees it. Two are equal if they stand for the same connection. Only
-/// Relais implements this; the defaults are for stand-ins in tests.
+/// The connection of an MQTT client, as seen by a plugin. Two instances are equal if they represent
+/// the same connection. Instances are thread-safe.
+///
+/// Only Relais implements this interface. The default methods exist to simplify stubs in tests.
 public interface Client {
-  /// What a client has asked for in CONNECT. Without a property of MQTT 5, it has the default of
-  /// the standard.
+  /// The options that a client requested in its CONNECT packet. If an MQTT 5 property is absent, as
+  /// it always is with MQTT 3, the component has the default value from the MQTT 5 standard.
   ///
-  /// @param userProperties as many as fit into 8,192 characters, and at most 64
+  /// @param cleanStart The Clean Start flag, which MQTT 3 calls Clean Session.
+  /// @param keepAlive The requested keep-alive interval. Zero means no keep-alive.
+  /// @param sessionExpiry The requested Session Expiry Interval. The default is zero.
+  /// @param receiveMaximum How many unacknowledged QoS 1 and 2 messages the client accepts at once.
+  ///   The default is 65,535.
+  /// @param maximumPacketSize The size of the largest packet that the client accepts, in bytes. The
+  ///   default is 268,435,460, the limit of the protocol.
+  /// @param userProperties The user properties. Relais keeps at most 64, and only as many as fit
+  ///   into 8,192 characters.
   record Connect(
       boolean cleanStart,
       Duration keepAlive,
@@ -22,44 +32,55 @@ public interface Client {
       int receiveMaximum,
       long maximumPacketSize,
       List<Message.UserProperty> userProperties) {
-    /// For a client that only *explain* imagines.
+    /// A clean start with default values. Relais uses it for the hypothetical clients of the
+    /// *Explain* tool, which have sent no CONNECT packet.
     public static final Connect PLAIN =
         new Connect(true, Duration.ZERO, Duration.ZERO, 65_535, 268_435_460, List.of());
   }
 
+  /// Returns the MQTT client ID.
   String clientId();
 
-  /// The name that the client has logged in with; null: none, or it has not logged in yet.
+  /// Returns the user name that the client has logged in with, or null if the client is anonymous
+  /// or has not logged in yet.
   @Nullable String username();
 
-  /// Where it connects from. Behind a proxy with the PROXY protocol, this is its own address.
+  /// Returns the client's network address. Behind a proxy that uses the PROXY protocol, this is the
+  /// address of the client, not of the proxy.
   SocketAddress address();
 
-  /// Its certificate, which TLS has checked; null: none.
+  /// Returns the client's certificate, which was verified in the TLS handshake, or null if it has
+  /// none.
   @Nullable X509Certificate certificate();
 
-  /// The name of the listener.
+  /// Returns the name of the listener that accepted the connection.
   String listener();
 
-  /// From its login and its certificate.
+  /// Returns the client's groups, which come from its login and its certificate.
   Set<String> groups();
 
-  /// `3.1`, `3.1.1` or `5.0`.
+  /// Returns the MQTT version of the connection: `3.1`, `3.1.1` or `5.0`.
   default String protocolVersion() {
     return "5.0";
   }
 
+  /// Returns the options from the client's CONNECT packet.
   default Connect connect() {
     return Connect.PLAIN;
   }
 
-  /// For what you want to remember about this connection. All plugins share the map, and any thread
-  /// may change it.
+  /// Returns a mutable map for your own data about this connection, for example to pass data from
+  /// an authenticator to an authorizer. The map is thread-safe, and does not accept null keys or
+  /// values. All plugins share it, so choose distinctive keys.
+  ///
+  /// @throws UnsupportedOperationException If this is a stub that does not override the method.
   default Map<String, Object> attributes() {
     throw new UnsupportedOperationException("This stub client has no attributes");
   }
 
-  /// The node that it is connected to.
+  /// Returns the node that the client is connected to.
+  ///
+  /// @throws UnsupportedOperationException If this is a stub that does not override the method.
   default Broker broker() {
     throw new UnsupportedOperationException("This stub client has no broker");
   }

@@ -5,18 +5,22 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a component whose keys belong directly to the section that contains it, so that settings
-/// can share a record of keys. If a component of that record has no [Key], the section must declare
-/// that key, and both get the same value.
+/// Includes the settings of another record at the same level as the enclosing record's own
+/// settings, instead of in a nested section. This lets several settings records share a group of
+/// settings, such as [io.relais.spi.toolkit.ConnectionKeys].
 ///
-/// Only in the records of Relais itself, it can also be:
+/// If a component of the embedded record has no [Key], the enclosing record must declare a setting
+/// with that name. Both components then get the same value.
 ///
-/// - An interface that plugins implement. The section must have the key `type`, which chooses one
-///   of them.
-/// - A map to such an interface. Each implementation is an optional section under its name.
+/// In Relais's own records, but not in those of plugins, the annotated component can also be:
+///
+/// - An interface that plugins implement. The section must have a `type` setting, which selects the
+///   implementation.
+/// - A map whose values have such an interface as their type. Each implementation is an optional
+///   section with the name of its extension.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Embedded {
-  /// Whether the API can set none of these keys.
+  /// Whether all embedded settings are read-only for the REST API, as with [SetBy#FILE].
   boolean fileOnly() default false;
 }

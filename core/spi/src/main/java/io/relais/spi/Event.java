@@ -2,25 +2,45 @@ package io.relais.spi;
 
 import org.jspecify.annotations.Nullable;
 
-/// Something that has happened on this node. Later releases may have further kinds.
+/// An event on this node, as reported by [Broker#onEvent]. Later releases can add event types, so
+/// give a `switch` over events a `default` branch.
 public sealed interface Event {
+  /// A client has connected.
+  ///
+  /// @param client The client.
   record Connected(Client client) implements Event {}
 
-  /// @param cause `client-disconnected`, `connection-lost`, or the name of a reason code, like
-  ///   `keep-alive-timeout` or `session-taken-over`
+  /// A client's connection has ended.
+  ///
+  /// @param client The client.
+  /// @param cause Why the connection ended: `client-disconnected`, `connection-lost`, or the name
+  ///   of an MQTT reason code, such as `keep-alive-timeout` or `session-taken-over`.
   record Disconnected(Client client, String cause) implements Event {}
 
-  /// For each filter of a SUBSCRIBE that was granted, but not for those of a resumed session.
+  /// A client has subscribed. There is one event for each granted filter of a SUBSCRIBE packet, but
+  /// none for the subscriptions of a resumed session.
+  ///
+  /// @param client The client.
+  /// @param filter The topic filter.
+  /// @param qos The granted QoS: 0, 1 or 2.
   record Subscribed(Client client, String filter, int qos) implements Event {}
 
-  /// Not for the subscriptions that end with their session.
+  /// A client has unsubscribed. There is no event for subscriptions that end together with their
+  /// session.
+  ///
+  /// @param client The client.
+  /// @param filter The topic filter.
   record Unsubscribed(Client client, String filter) implements Event {}
 
-  /// A message was not delivered.
+  /// The broker has dropped a message instead of delivering it.
   ///
-  /// @param reason as in the metrics, like `queue-full` or `expired`
-  /// @param clientId who did not get it, or the filter of a shared group; null: nobody got it
-  /// @param sender as [Message#sender]
+  /// @param reason Why the message was dropped, as named in the metrics, such as `queue-full` or
+  ///   `expired`.
+  /// @param topic The topic of the message.
+  /// @param clientId The ID of the client that missed the message, or the filter of the shared
+  ///   subscription that missed it. Null if no subscriber received the message.
+  /// @param sender The publisher's client ID, or null as described for [Message#sender].
+  /// @param qos The QoS of the message: 0, 1 or 2.
   record Dropped(
       String reason, String topic, @Nullable String clientId, @Nullable String sender, int qos)
       implements Event {}

@@ -3,14 +3,21 @@ package io.relais.spi;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Thrown by the constructor of a configuration record: everything that is wrong with its
-/// components.
+/// Thrown by the constructor of a settings record to report all of its invalid values at once. Use
+/// [Violations] to collect the errors and throw this exception.
 public final class InvalidSettings extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 
-  /// Keys are relative to the record that was made. `others` are the keys that the judgement rests
-  /// on beside `key`: where one of them could not be read, the violation means nothing.
+  /// One error in a settings record. Setting names are relative to the record, and are written as
+  /// in the configuration file, such as `max-length`.
+  ///
+  /// @param key The name of the invalid setting.
+  /// @param message The rest of a sentence that starts with the setting's name, such as `must not
+  ///   be empty`.
+  /// @param others The names of other settings that the check depends on. If Relais could not read
+  ///   one of these settings, the violation is meaningless and is not reported.
   public record Violation(String key, String message, List<String> others) {
+    /// Creates a violation with an immutable copy of `others`.
     public Violation {
       others = List.copyOf(others);
     }
@@ -26,6 +33,7 @@ public final class InvalidSettings extends IllegalArgumentException {
     this.violations = List.copyOf(violations);
   }
 
+  /// Returns the errors as an immutable list, in the order in which they were added.
   public List<Violation> violations() {
     return violations;
   }

@@ -1,12 +1,16 @@
 package io.relais.spi;
 
-/// Who may set a key through the API. The file, the environment and options may set them all.
+/// Specifies who may change a setting through the REST API. The configuration file, environment
+/// variables and command-line options can set every setting.
+///
+/// @see Key#setBy
 public enum SetBy {
-  /// Nobody.
+  /// The setting cannot be changed through the REST API.
   FILE,
-  /// Administrators who are signed in, and their keys without scopes.
+  /// Signed-in administrators can change the setting, and so can their API keys that are not
+  /// restricted to scopes.
   ADMINISTRATOR,
-  /// Also API keys with the scope `configuration:write`. For keys that give nothing away and let
-  /// nobody in.
+  /// Like [#ADMINISTRATOR], but API keys with the `configuration:write` scope can also change the
+  /// setting. Use this only for settings that cannot disclose data or grant access.
   SCOPE;
 }

@@ -4,87 +4,196 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// A place that the points or messages of data rules go to. Relais keeps the backlog, makes the
-/// batches, and tries again after a failure. So each one arrives at least once.
+/// Writes the points or messages of data rules to an external destination, such as a database.
 ///
-/// It gets one call at a time, which is interrupted when the sink must stop.
+/// Relais stores the backlog, builds the batches and retries after failures, so a sink only has to
+/// implement [#write]. Delivery is at least once: a message can arrive again after a failure, a
+/// restart or a change of the cluster's leader. To detect duplicates, use [Batch#stream] together
+/// with [Batch.Entry#offset].
+///
+/// # Lifecycle
+///
+/// Relais creates a sink with [Settings#open] for each entry of `telemetry.sinks`. One sink
+/// receives the batches of all rules that name the entry. For each rule, Relais first calls
+/// [#offset], and then [#write] for each batch. It calls [#maintain] between batches.
+///
+/// A sink keeps running across a configuration change if its entry stays equal. Otherwise, Relais
+/// closes the sink and opens a new one, which continues with the same backlog. The new sink can
+/// start before the old one has finished closing. When the entry is removed or the node shuts down,
+/// Relais interrupts the current call and calls [#close]. After a shutdown, unwritten messages stay
+/// in the store for the next start.
+///
+/// In a cluster, every node opens the sink and calls [#maintain], but only the leader calls
+/// [#offset] and [#write].
+///
+/// # Threads
+///
+/// Relais makes one call at a time, so a sink needs no locking. Successive calls can run on
+/// different threads, but never on an event loop. A call may block for up to one minute, after
+/// which Relais interrupts it. Relais does not wait for an interrupted call to return, so [#close]
+/// can run concurrently with that call.
+///
+/// # Failures
+///
+/// While a sink fails, its messages stay in the backlog, which is limited by
+/// `telemetry.backlog-age`, `telemetry.backlog-bytes` and the free disk space. At a limit, Relais
+/// deletes the oldest messages. Publishers are not affected.
+///
+/// - If [#write] or [#offset] throws an [IOException], Relais raises the `sink-failing` alarm with
+///   the exception's message, and retries with the same sink. The delay starts at up to 250 ms, and
+///   doubles with each failure to at most 30 seconds. A [TryLater] can request a longer delay.
+/// - Any other exception, or a timeout, also counts as a [plugin failure][Plugin]. Relais closes
+///   the sink, and retries in the same way with a new sink.
+/// - Data that the destination will never accept must be reported to [Rejections]. If the sink
+///   throws instead, Relais keeps retrying, and the rule's later messages wait.
 public interface Sink extends AutoCloseable {
-  /// The keys of an entry in `telemetry.sinks`. While they stay equal, a running sink continues.
+  /// The settings of an entry in `telemetry.sinks`, other than `type`, `batch-points` and
+  /// `batch-time`. Implement this interface with a record, and list the record in an [Extension].
+  ///
+  /// Relais compares settings with `equals` to decide whether a running sink can continue after a
+  /// configuration change. Any thread may call these methods, even while the sink is writing.
   interface Settings {
-    /// Where the data goes, for operators. It must contain no secret.
+    /// Returns a description of the destination for operators, such as a URL. It must not contain
+    /// secrets.
     String address();
 
-    /// Must not wait or connect: that is the job of the first write.
+    /// Creates a sink. This method must not block or connect to the destination: connect in the
+    /// first [Sink#write] instead. Relais can call it several times, for example to replace a sink
+    /// that has failed.
+    ///
+    /// @return A new sink.
     Sink open();
 
-    /// Checks the address and the credentials without writing. It may wait.
+    /// Checks the address and the credentials without writing any data. Relais calls this method
+    /// when an operator tests the sink. It may block for up to one minute. The default
+    /// implementation reports that this type of sink has no test.
     ///
-    /// @return a sentence about what has answered
-    /// @throws IOException with what is wrong
+    /// @return A sentence for the operator that describes the server that responded.
+    /// @throws IOException If the check fails. The operator sees the message.
+    /// @throws InterruptedException If the thread is interrupted.
     default String test() throws IOException, InterruptedException {
       return "This type of sink has no test";
     }
 
-    /// The named levels that the filter of each rule for this sink must have.
+    /// Returns the named topic levels that this sink needs, such as `site` for the filter
+    /// `plant/{site}/#`. The configuration is invalid if the filter of a rule that writes to this
+    /// sink lacks one of them. The default is an empty list.
+    ///
+    /// @see Batch.Entry#level
     default List<String> levels() {
       return List.of();
     }
   }
 
-  /// Is told about points that a sink will never accept, or only in part.
+  /// Collects the points of a batch that the destination will never accept, or has stored only in
+  /// part. Relais counts them as rejected, and raises the `points-rejected` alarm.
+  ///
+  /// Relais passes an instance to [Sink#write]. The instance is not thread-safe, and is valid only
+  /// during that call. If the call throws, Relais discards what was reported.
   interface Rejections {
-    /// @param reason a short sentence without secrets
+    /// Counts points as rejected. Relais does not retry them. If you know which points the
+    /// destination refused, use one of the `refuse` methods instead.
+    ///
+    /// @param points The number of points.
+    /// @param reason A short sentence for operators, without secrets.
     void add(int points, String reason);
 
-    /// The destination has refused a message, or one point of it. If it refuses all of a batch, the
-    /// fault may be its own, like a wrong permission. So the batch then waits until it takes a
-    /// later message.
+    /// Reports that the destination refused a message, or one of its points. Each call counts as
+    /// one point.
+    ///
+    /// If the destination accepted other points of the batch, Relais drops the refused ones. If it
+    /// refused the whole batch, the cause may be the destination itself, such as a missing
+    /// permission. Relais then keeps the batch, retries it, and also sends later messages. It drops
+    /// the refused messages only after the destination has accepted a later message.
+    ///
+    /// @param message An entry of the current batch.
+    /// @param reason A short sentence for operators, without secrets.
     default void refuse(Batch.Entry message, String reason) {
       add(1, reason);
     }
 
-    /// The same for one of [Batch#points].
+    /// Reports that the destination refused a point, with the same effect as
+    /// [#refuse(Batch.Entry,String)].
+    ///
+    /// @param point An element of the current batch's [Batch#points]. It must be the same object,
+    ///   not an equal copy.
+    /// @param reason A short sentence for operators, without secrets.
     default void refuse(Point point, String reason) {
       add(1, reason);
     }
   }
 
-  /// The destination has said when to try again, as with the header `Retry-After`.
+  /// Signals that the destination has asked for a delay before the next attempt, for example with
+  /// the HTTP header `Retry-After`. Apart from the delay, Relais handles it like any other
+  /// [IOException].
   final class TryLater extends IOException {
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
     private final Duration pause;
 
-    /// @param pause Relais waits at least this long, or for an hour if it is longer
+    /// Creates the exception.
+    ///
+    /// @param message What went wrong, for operators.
+    /// @param pause The minimum delay before the next attempt. A delay of more than one hour is
+    ///   reduced to one hour.
     public TryLater(String message, Duration pause) {
       super(message);
       this.pause = pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
     }
 
+    /// Returns the minimum delay before the next attempt, which is at most one hour.
     public Duration pause() {
       return pause;
     }
   }
 
-  /// Returns when the destination has stored all points, except those that it has rejected.
+  /// Writes a batch to the destination. Return only when the destination has stored all points,
+  /// except those reported to `rejections`, because Relais then removes the batch from the sink's
+  /// backlog.
   ///
-  /// @throws IOException if another attempt may succeed. The points then come again, perhaps
-  ///   together with later ones. Operators see the message. See also [TryLater]
+  /// @param batch The messages and points to write. The batch can be empty, for example if the rule
+  ///   could not read any of its messages.
+  /// @param rejections Receives the points that the destination will never accept.
+  /// @throws IOException If another attempt may succeed. Relais passes the same points again, but
+  ///   the batches can be smaller or include later points. Operators see the exception's message.
+  ///   Throw a [TryLater] to request a delay.
+  /// @throws InterruptedException If Relais interrupts the call, because the sink must stop or has
+  ///   timed out.
   void write(Batch batch, Rejections rejections) throws IOException, InterruptedException;
 
-  /// If not, the sink gets all messages as they are, and each one counts as a point.
+  /// Returns whether this sink needs the points that a rule extracts from its messages. The default
+  /// is true. Relais calls this method once, after it has opened the sink.
+  ///
+  /// If the result is false, the sink gets the messages unchanged in [Batch#entries], without
+  /// points, and each message counts as one point.
   default boolean needsPoints() {
     return true;
   }
 
-  /// The offset up to which the destination itself knows that it has a stream; 0: it does not know.
+  /// Returns how much of a rule's stream the destination has already stored. Relais skips the
+  /// messages below this offset. It calls this method before it writes the first batch of a rule,
+  /// and again after a failed write.
+  ///
+  /// To avoid duplicates, store [Batch#nextOffset] in the same transaction as the data, and return
+  /// it here. The default implementation returns 0.
+  ///
+  /// @param measurement The name of the rule.
+  /// @param stream The ID of the rule's stream, as in [Batch#stream].
+  /// @return The offset after the last stored message, or 0 if the destination does not know it.
+  /// @throws IOException If the offset cannot be read. Relais retries as after a failed write.
   default long offset(String measurement, long stream) throws IOException {
     return 0;
   }
 
-  /// Does work that is due. Called several times a second, also if there are no points.
+  /// Performs periodic work, such as closing an idle connection. Relais calls this method several
+  /// times per second, even if there is nothing to write. The default implementation does nothing.
+  ///
+  /// @throws IOException If the work fails. Relais raises the `sink-failing` alarm and calls this
+  ///   method again after a growing delay, but continues to write batches.
   default void maintain() throws IOException {}
 
+  /// Releases the sink's resources. Relais waits up to five seconds for this method, and does not
+  /// use the sink afterwards. The default implementation does nothing.
   @Override
   default void close() {}
 }

@@ -3,9 +3,13 @@ package io.relais.spi;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A record that a source has read.
+/// A record that a [Source] has read, and passes to [Source.Context#publish]. The `to` setting of
+/// the source is a template for the topic. Relais rejects a record that has no value for one of the
+/// template's placeholders.
 ///
-/// @param key fills `{key}` in the topic; null: it has none
-/// @param headers become user properties, and fill their names in the topic
-/// @param payload that of the message
+/// @param key The value of the `{key}` placeholder in the topic, or null if the record has no key.
+/// @param headers The headers. They fill the placeholders with their names, and become MQTT 5 user
+///   properties, as far as they fit into 16,384 characters and contain no control characters.
+/// @param payload The payload of the message. The array is not copied, so do not modify it
+///   afterwards.
 public record SourceRecord(@Nullable String key, Map<String, String> headers, byte[] payload) {}

@@ -5,10 +5,15 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Sizes and durations as text: `256KiB`, `1MiB`, plain numbers are bytes; `500ms`, `10s`, `5m`,
-/// `2h`, `30d`, plain numbers are seconds.
+/// Parses and formats sizes and durations in the notation of the configuration file.
+///
+/// - A size is a whole number with the unit `B`, `KiB`, `MiB`, `GiB` or `TiB`, such as `256KiB`. A
+///   number without a unit is in bytes.
+/// - A duration is a whole number with the unit `ms`, `s`, `m`, `h` or `d`, such as `500ms`. A
+///   number without a unit is in seconds.
 public final class Units {
-  /// What `never` stands for: the longest session expiry of MQTT 5.
+  /// The value of a duration setting that is set to `never`: 4,294,967,295 seconds, which is the
+  /// longest session expiry interval in MQTT 5.
   public static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
 
   private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,18})\\s?([A-Za-z]*)");
@@ -16,7 +21,12 @@ public final class Units {
 
   private Units() {}
 
-  /// @throws IllegalArgumentException with a message that continues a sentence about a key
+  /// Parses a size, such as `256KiB`.
+  ///
+  /// @return The size in bytes.
+  /// @throws IllegalArgumentException If the string is not a valid size, or the size does not fit
+  ///   into a `long`. The message is the rest of a sentence that starts with a setting's name, as
+  ///   [Violations#parses] expects.
   public static long parseSize(String text) {
     Matcher written = NUMBER_AND_UNIT.matcher(text.strip());
     if (written.matches()) {
@@ -38,7 +48,10 @@ public final class Units {
         "is '%s'; write a size like 65536, 256KiB, 1MiB or 2GiB".formatted(text));
   }
 
-  /// @throws IllegalArgumentException as [#parseSize] does
+  /// Parses a duration, such as `10s`. This method does not accept `never`.
+  ///
+  /// @throws IllegalArgumentException If the string is not a valid duration, or the duration is too
+  ///   long. The message has the same form as for [#parseSize].
   public static Duration parseDuration(String text) {
     Matcher written = NUMBER_AND_UNIT.matcher(text.strip());
     if (written.matches()) {
@@ -59,6 +72,8 @@ public final class Units {
         "is '%s'; write a duration like 500ms, 10s, 5m, 2h or 30d".formatted(text));
   }
 
+  /// Formats a size with the largest unit that divides it exactly. For example, 2048 becomes
+  /// `2KiB`, and 2049 becomes `2049`.
   public static String size(long bytes) {
     int power = 0;
     long rest = bytes;
@@ -69,6 +84,8 @@ public final class Units {
     return power == 0 ? Long.toString(bytes) : rest + SIZES[power];
   }
 
+  /// Formats a duration with the largest unit that divides it exactly, such as `90s` or `2h`.
+  /// Fractions of a millisecond are ignored, and [#NEVER] becomes `never`.
   public static String duration(Duration duration) {
     if (duration.equals(NEVER)) {
       return "never";

@@ -5,26 +5,54 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects what is wrong with the components of one record, so that its constructor reports all of
-/// it at once.
+/// Collects the errors in a settings record, so that its constructor can report all of them at
+/// once. Operators see each error with the setting's full name and the place where it was set.
 ///
-/// Owner: the constructor that made it.
+/// ```java
+/// record PoolSettings(@Key("Number of connections.") int poolSize) {
+///   PoolSettings {
+///     var violations = new Violations();
+///     violations.range("pool-size", poolSize, 1, 64);
+///     violations.throwIfAny();
+///   }
+/// }
+/// ```
+///
+/// In all methods, `key` is the setting's name relative to the record, written as in the
+/// configuration file. A message is the rest of a sentence that starts with that name, such as
+/// `must not be empty`. All ranges include their bounds.
+///
+/// This class is not thread-safe. Create an instance in the constructor that uses it.
 public final class Violations {
   private final List<InvalidSettings.Violation> found = new ArrayList<>();
 
-  /// `key` is relative to the record; `message` continues the sentence that begins with the key;
-  /// `others` are further keys that this is about.
+  /// Adds an error.
+  ///
+  /// @param key The name of the invalid setting.
+  /// @param message The rest of a sentence that starts with the setting's name.
+  /// @param others The names of other settings that the check depends on. If Relais could not read
+  ///   one of these settings, it does not report this error.
   public void add(String key, String message, String... others) {
     found.add(new InvalidSettings.Violation(key, message, List.of(others)));
   }
 
+  /// Adds an error unless a condition is true.
+  ///
+  /// @param holds The condition that valid settings satisfy.
+  /// @param key The name of the setting.
+  /// @param message The rest of a sentence that starts with the setting's name.
+  /// @param others The names of other settings that the check depends on, as for [#add].
   public void require(boolean holds, String key, String message, String... others) {
     if (!holds) {
       add(key, message, others);
     }
   }
 
-  /// @param parser throws an `IllegalArgumentException` whose message continues the sentence
+  /// Runs a parser, and adds an error if it throws an [IllegalArgumentException].
+  ///
+  /// @param key The name of the setting.
+  /// @param parser Parses the value. The message of its exception must be the rest of a sentence
+  ///   that starts with the setting's name.
   public void parses(String key, Runnable parser) {
     try {
       parser.run();
@@ -33,7 +61,10 @@ public final class Violations {
     }
   }
 
-  /// Checks that a text, if there is one, is not empty and has no control characters.
+  /// Adds an error if a string is empty or contains control characters.
+  ///
+  /// @param key The name of the setting.
+  /// @param value The value to check. Null is valid.
   public void text(String key, @Nullable String value) {
     require(
         value == null || value.matches("\\P{Cntrl}+"),
@@ -41,6 +72,7 @@ public final class Violations {
         "is empty or contains control characters");
   }
 
+  /// Adds an error unless a number is between `least` and `most`.
   public void range(String key, long value, long least, long most) {
     require(
         value >= least && value <= most,
@@ -48,6 +80,8 @@ public final class Violations {
         "is %d; it must be %d to %d".formatted(value, least, most));
   }
 
+  /// Adds an error unless a size is between `least` and `most`. All three are in bytes, and the
+  /// message shows them with units, such as `2MiB`.
   public void size(String key, long bytes, long least, long most) {
     require(
         bytes >= least && bytes <= most,
@@ -56,6 +90,7 @@ public final class Violations {
             .formatted(Units.size(bytes), Units.size(least), Units.size(most)));
   }
 
+  /// Adds an error unless a duration is between `least` and `most`.
   public void range(String key, Duration value, Duration least, Duration most) {
     require(
         value.compareTo(least) >= 0 && value.compareTo(most) <= 0,
@@ -64,11 +99,18 @@ public final class Violations {
             .formatted(Units.duration(value), Units.duration(least), Units.duration(most)));
   }
 
+  /// Adds an error if a list or map has too many entries.
+  ///
+  /// @param key The name of the setting.
+  /// @param count The actual number of entries.
+  /// @param most The maximum number of entries.
   public void entries(String key, int count, int most) {
     require(count <= most, key, "has %d entries, more than %d".formatted(count, most));
   }
 
-  /// @throws InvalidSettings with everything that was added
+  /// Throws if any errors were added. Call this method after the last check.
+  ///
+  /// @throws InvalidSettings If there are errors. The exception contains all of them.
   public void throwIfAny() {
     if (!found.isEmpty()) {
       throw new InvalidSettings(found);

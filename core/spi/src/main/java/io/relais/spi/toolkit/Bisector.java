@@ -19,27 +19,51 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// Writes batches in parts. If the destination refuses a part, the bisector halves it until it has
-/// found the bad items. After a failure, the search goes on where it was. So it also ends under a
-/// rate limit.
+/// Writes a batch in parts, and isolates the invalid items if the destination refuses a part as a
+/// whole. The bisector repeatedly splits a refused part in half, so that the valid items are still
+/// stored. If the destination acknowledges each item separately, use [Receipts] instead.
 ///
-/// Owner: the thread of its sink. Limits: after 64 refusals in a row, it no longer halves a part
-/// whose items all have the same shape. So a device that sends only bad points costs few requests,
-/// and takes no points of other devices with it.
+/// Keep one bisector for the lifetime of a sink, because it remembers its progress. When Relais
+/// retries a failed batch, the bisector skips the stored items and resumes the search. The search
+/// therefore finishes even if the destination has a rate limit.
+///
+/// The bisector first separates items with different *shapes*, such as the points of different
+/// devices. After 64 consecutive refusals, it stops splitting a part whose items all have the same
+/// shape, and reports the whole part as refused. A device that sends only invalid points therefore
+/// causes few requests, and other devices lose no points.
+///
+/// This class is not thread-safe. Use it only within the calls of one sink.
+///
+/// @param <T> The type of the items. An item must be equal to its counterpart in a retried batch.
 public final class Bisector<T> {
   private static final int REFUSALS_MAX = 64;
 
-  /// Sends items to a destination.
+  /// Sends one request to the destination. The bisector calls it on the thread that called
+  /// [Bisector#write], one request at a time, and it may block.
+  ///
+  /// @param <T> The type of the items.
   public interface Attempt<T> {
-    /// @throws IOException if another attempt may succeed
+    /// Sends items in one request, and waits for the response.
+    ///
+    /// @param items The items to send. The list is empty when the bisector checks a
+    ///   [Fault#PERMISSION] refusal.
+    /// @return Whether the destination stored or refused the items.
+    /// @throws IOException If another attempt may succeed. The bisector keeps its progress and
+    ///   rethrows the exception, so that Relais retries the batch.
+    /// @throws InterruptedException If the thread is interrupted.
     Outcome send(List<T> items) throws IOException, InterruptedException;
   }
 
-  /// What a destination did with the items of an attempt.
+  /// The destination's response to one request: [Stored] or [Refused].
   public sealed interface Outcome {}
 
-  /// @param rejected the number of items that it did not store, or only in part
+  /// The destination has accepted the request. The bisector does not send these items again.
+  ///
+  /// @param rejected The number of items that the destination nevertheless did not store, or stored
+  ///   only in part.
+  /// @param reason Why those items were rejected, for operators. Empty if there are none.
   public record Stored(int rejected, String reason) implements Outcome {
+    /// The destination has stored every item of the request.
     public static final Stored ALL = new Stored(0, "");
 
     private Stored plus(Stored later) {
@@ -47,26 +71,34 @@ public final class Bisector<T> {
     }
   }
 
-  /// It will not take these items together.
+  /// The destination has refused the request, and will never accept these items together.
+  ///
+  /// @param reason Why the request was refused, for operators. It must not contain secrets.
+  /// @param fault The kind of refusal, which determines whether the bisector splits the request.
   public record Refused(String reason, Fault fault) implements Outcome {}
 
-  /// What a refusal is about.
+  /// The cause of a refusal.
   public enum Fault {
-    /// The destination does not say which.
+    /// Some items are invalid, but the destination does not say which. The bisector splits the
+    /// request.
     SOME_ITEMS,
-    /// So halving would not help.
+    /// All items are invalid, so splitting would not help. The bisector reports all of them as
+    /// refused.
     EVERY_ITEM,
-    /// The request is too large.
+    /// The request is too large. The bisector splits it, down to single items if necessary.
     SIZE,
-    /// Some items, or the login. The bisector makes an attempt without items. If that gets the same
-    /// fault, all items wait.
+    /// Either some items are forbidden, or the credentials lack a permission. To tell these cases
+    /// apart, the bisector sends a request without items. If that request gets the same fault, the
+    /// bisector throws an [IOException], so that all items stay in the backlog. Otherwise, it
+    /// splits the refused request.
     PERMISSION
   }
 
-  /// @param isEarly the destination had stored nothing of the batch yet
+  /// @param isEarly Whether the item was refused before the destination had stored any item of the
+  ///   batch.
   private record Refusal<T>(T item, String reason, boolean isEarly) {}
 
-  /// What is known of a batch. It outlives an attempt that fails.
+  /// The progress of one batch. It is kept after a failed attempt, so that the retry can resume.
   private static final class Search<T> {
     final Deque<List<T>> unsent = new ArrayDeque<>(); // halves of refused parts
     final List<Refusal<T>> refused = new ArrayList<>();
@@ -80,24 +112,40 @@ public final class Bisector<T> {
   private final Function<T, Object> shape;
   private final Receipts<T> receipts = new Receipts<>(item -> item);
   private final Map<Long, Search<T>> searches = new HashMap<>(); // by stream
-  private Search<T> search = new Search<>(); // these three of the current attempt
+  private Search<T> search = new Search<>(); // this and the next two fields: current attempt
   private boolean hasBegun;
   private boolean isLoginChecked;
 
-  /// @param partBytes the approximate size of a part
-  /// @param shape is equal for items that will probably get the same answer
+  /// Creates a bisector for any type of item. For points, use [#ofPoints].
+  ///
+  /// @param partBytes The approximate maximum size of a request, in bytes. A larger item is sent on
+  ///   its own.
+  /// @param size Estimates the size of an item, in bytes.
+  /// @param shape Returns equal values for items that the destination will probably treat alike.
   public Bisector(int partBytes, ToLongFunction<T> size, Function<T, Object> shape) {
     this.partBytes = partBytes;
     this.size = size;
     this.shape = shape;
   }
 
-  /// For [#writePoints].
+  /// Creates a bisector for [#writePoints]. Two points have the same shape if they have the same
+  /// tags, and fields with the same names and types.
+  ///
+  /// @param partBytes The approximate maximum size of a request in bytes, such as
+  ///   [HttpSender#BODY_BYTES].
   public static Bisector<Point> ofPoints(int partBytes) {
     return new Bisector<>(partBytes, Bisector::size, Bisector::shape);
   }
 
-  /// Does [Sink#write] with the points of a batch.
+  /// Implements [Sink#write] for a sink that writes points. It sends the points of a batch, and
+  /// reports refused and rejected points to Relais.
+  ///
+  /// @param bisector The sink's bisector, from [#ofPoints].
+  /// @param batch The batch that was passed to the sink.
+  /// @param attempt Sends one request.
+  /// @param rejections The rejections that were passed to the sink.
+  /// @throws IOException If a request fails. Let it propagate, so that Relais retries the batch.
+  /// @throws InterruptedException If the thread is interrupted.
   public static void writePoints(
       Bisector<Point> bisector, Batch batch, Attempt<Point> attempt, Sink.Rejections rejections)
       throws IOException, InterruptedException {
@@ -109,9 +157,18 @@ public final class Bisector<T> {
     }
   }
 
-  /// See [Receipts#write]. An item must be equal at each attempt.
+  /// Sends the items of a batch that no earlier attempt has stored, and isolates the refused items.
+  /// Refusals are confirmed as described for [Receipts#write].
   ///
-  /// @return the sum of all [Stored], also from attempts that failed halfway
+  /// @param stream The batch's [Batch#stream].
+  /// @param nextOffset The batch's [Batch#nextOffset].
+  /// @param items All items of the batch.
+  /// @param attempt Sends one request.
+  /// @param refused Receives each refused item with the reason, after all requests have completed.
+  /// @return The total number of rejected items in all [Stored] outcomes for this batch, including
+  ///   those of earlier attempts that failed partway, with the most recent reason.
+  /// @throws IOException If a request fails. Let it propagate, so that Relais retries the batch.
+  /// @throws InterruptedException If the thread is interrupted.
   public Stored write(
       long stream,
       long nextOffset,
@@ -127,7 +184,8 @@ public final class Bisector<T> {
     return search.rejected;
   }
 
-  /// The first call has all that is not stored. With later ones, the receipts repeat refused items.
+  /// Called by `receipts`. The first call of an attempt gets all items that are not stored yet.
+  /// Later calls get refused items that `receipts` sends again to confirm the refusal.
   private void send(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
     boolean isResumed = !hasBegun && !(search.unsent.isEmpty() && search.refused.isEmpty());
     hasBegun = true;
@@ -150,7 +208,7 @@ public final class Bisector<T> {
     }
   }
 
-  /// The batch may have other items than before.
+  /// Continues the search of a failed attempt. The retried batch may contain different items.
   private void resume(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
     Set<T> wanted = new HashSet<>(items);
     search.refused.removeIf(refusal -> !wanted.contains(refusal.item));
@@ -162,7 +220,7 @@ public final class Bisector<T> {
 
     sendHalves(attempt);
     sendInParts(items.stream().filter(item -> !known.contains(item)).toList(), attempt);
-    if (search.hasStored) { // somebody may have mended the destination during the pause
+    if (search.hasStored) { // the destination may have been fixed since the last attempt
       List<T> early = search.refused.stream().filter(Refusal::isEarly).map(Refusal::item).toList();
       forgetRefusalsOf(early);
       sendInParts(early, attempt);
@@ -239,9 +297,10 @@ public final class Bisector<T> {
     }
   }
 
-  /// Counts a refusal.
+  /// Counts a refusal, and splits the refused items: by shape if they differ, otherwise in the
+  /// middle.
   ///
-  /// @return empty if the search ends with these items
+  /// @return The two halves, or an empty list if the items are not split any further.
   private List<List<T>> split(List<T> items, Fault fault) {
     search.refusalsInRow++;
     List<List<T>> groups =
@@ -258,7 +317,7 @@ public final class Bisector<T> {
     return items.size() > 1 && isWorthIt ? halves(items) : List.of();
   }
 
-  /// The tags, and the names and types of the fields.
+  /// Returns a string made of the point's tags, and the names and types of its fields.
   private static String shape(Point point) {
     var shape = new StringBuilder().append(point.tags());
     point.fields().forEach(field -> shape.append(field.name()).append(field.text() == null));

@@ -8,9 +8,25 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that say how to reach another server, for [io.relais.spi.Embedded]. The settings
-/// declare `url`, `username` and `timeout` themselves, because their texts and defaults differ. The
-/// constants are texts for [Key].
+/// The standard login and TLS settings for a connection to another server. Include them in a
+/// settings record with [io.relais.spi.Embedded], and call [#check] from that record's constructor.
+///
+/// The enclosing record must declare `url`, `username` and `timeout` itself, because their
+/// descriptions and defaults differ between servers. The constants of this class are descriptions
+/// for use in [Key] annotations.
+///
+/// @param url The URL of the server.
+/// @param username The user name, or null if none is set.
+/// @param password The password, or null if none is set. Use [#secret] to read it.
+/// @param passwordFile A file that contains the password, or null. It is an alternative to
+///   `password`.
+/// @param ca A PEM file with the CA certificates to trust, or null to use the JDK's trust store.
+/// @param certificate A PEM file with a client certificate, or null for none.
+/// @param certificateKey A PEM file with the private key of the client certificate, or null for
+///   none.
+/// @param insecure Whether a connection to another machine may be unencrypted. The default is
+///   false.
+/// @param timeout How long to wait for a response, from 100 ms to 5 minutes.
 public record ConnectionKeys(
     String url,
     @Nullable String username,
@@ -22,22 +38,37 @@ public record ConnectionKeys(
         @Nullable Path certificateKey,
     @Key(value = INSECURE, defaultValue = "false") boolean insecure,
     Duration timeout) {
+  /// The description of the `password-file` setting.
   public static final String PASSWORD_FILE =
       "File that contains the password. Use it instead of `password`.";
+
+  /// The description of the `ca` setting.
   public static final String CA =
       "PEM file with the CA certificates to trust, instead of the JDK's trust store.";
+
+  /// The description of the `certificate` setting.
   public static final String CERTIFICATE = "PEM file with a client certificate.";
+
+  /// The description of the `certificate-key` setting.
   public static final String CERTIFICATE_KEY =
       "PEM file with the private key of the client certificate.";
+
+  /// The description of the `insecure` setting.
   public static final String INSECURE =
       "Allows a connection to another machine without TLS. Anyone on the network path can then read the data.";
+
+  /// A description for the `timeout` setting of the enclosing record.
   public static final String TIMEOUT = "How long Relais waits for a response, 100 ms to 5 minutes.";
 
+  /// A description for the `username` setting of the enclosing record.
   public static final String USERNAME = "User name for logging in to the server.";
 
-  /// Checks all keys. Another machine needs TLS or `insecure`.
+  /// Validates the URL, and runs the checks of [#checkWithoutUrl]. A URL that points to another
+  /// machine must use TLS unless `insecure` is set. `ca` and `certificate` require TLS.
   ///
-  /// @param parser see [Toolkit#address]
+  /// @param violations Receives the errors.
+  /// @param parser Parses the URL, usually with [Toolkit#address]. It throws an
+  ///   [IllegalArgumentException] if the URL is invalid.
   public void check(Violations violations, Function<String, ServerAddress> parser) {
     try {
       ServerAddress parsed = parser.apply(url);
@@ -59,7 +90,11 @@ public record ConnectionKeys(
     checkWithoutUrl(violations);
   }
 
-  /// For settings that check the URL themselves.
+  /// Validates all settings except the URL, for records that check the URL themselves. It requires
+  /// a valid user name, at most one of `password` and `password-file`, both or neither of
+  /// `certificate` and `certificate-key`, and a timeout from 100 ms to 5 minutes.
+  ///
+  /// @param violations Receives the errors.
   public void checkWithoutUrl(Violations violations) {
     violations.text("username", username);
     violations.require(
@@ -75,7 +110,10 @@ public record ConnectionKeys(
     violations.range("timeout", timeout, Duration.ofMillis(100), Duration.ofMinutes(5));
   }
 
-  /// For servers that take no password without a user.
+  /// Adds an error if a password is set without a user name. Call this method in addition to
+  /// [#check] if the server does not accept a password alone.
+  ///
+  /// @param violations Receives the error.
   public void checkUsername(Violations violations) {
     violations.require(
         username != null || !hasPassword(),
@@ -84,15 +122,18 @@ public record ConnectionKeys(
         "password");
   }
 
+  /// Returns whether `password` or `password-file` is set.
   public boolean hasPassword() {
     return password != null || passwordFile != null;
   }
 
-  /// The password, from whichever key has it.
+  /// Returns the password from `password` or `password-file`. If neither is set, the secret is
+  /// empty.
   public Secret secret() {
     return new Secret(password, passwordFile);
   }
 
+  /// Returns a fixed string, so that the password cannot end up in a log.
   @Override
   public String toString() {
     return "ConnectionKeys";

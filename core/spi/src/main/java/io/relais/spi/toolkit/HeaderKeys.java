@@ -6,7 +6,14 @@ import io.relais.spi.Violations;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of an HTTP header that operators configure.
+/// The settings of an HTTP header that operators configure. Use it in a settings record, usually as
+/// the element type of a list. Exactly one of `value` and `valueFile` must be set.
+///
+/// @param name The name of the header. `Connection`, `Content-Length`, `Expect`, `Host`,
+///   `Transfer-Encoding` and `Upgrade` are not allowed.
+/// @param value The value of the header, or null if it is in a file. It is treated as a secret, and
+///   may contain only printable ASCII characters and tabs.
+/// @param valueFile A file that contains the value, or null if `value` is set.
 public record HeaderKeys(
     @Key("Name of the header, like `Authorization`.") String name,
     @Key(value = "Value of the header.", secret = true) @Nullable String value,
@@ -15,6 +22,10 @@ public record HeaderKeys(
             mustExist = true,
             setBy = SetBy.FILE)
         @Nullable Path valueFile) {
+  /// Creates and validates the settings.
+  ///
+  /// @throws io.relais.spi.InvalidSettings If the name or value is invalid, or if both or neither
+  ///   of `value` and `valueFile` are set.
   public HeaderKeys {
     Violations violations = new Violations();
     violations.require(
@@ -37,10 +48,12 @@ public record HeaderKeys(
     violations.throwIfAny();
   }
 
+  /// Returns this header for use in an [Endpoint].
   public Endpoint.Header header() {
     return new Endpoint.Plain(name, "", new Secret(value, valueFile));
   }
 
+  /// Returns a string with the header's name, but not its value.
   @Override
   public String toString() {
     return "HeaderKeys[%s]".formatted(name);

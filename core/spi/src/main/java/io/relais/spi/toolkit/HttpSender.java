@@ -4,53 +4,93 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.function.Function;
 
-/// Sends POST requests to an [Endpoint], one at a time. It follows no redirects, because they would
-/// take the secrets elsewhere. Only Relais implements this, see [Toolkit#http].
+/// Sends HTTP POST requests to an [Endpoint]. Get an instance from [Toolkit#http], and close it
+/// when the sink closes. Only Relais implements this interface.
 ///
-/// Owner: the thread of its sink. Limits: the endpoint's timeout; reads 2 MiB of a response.
+/// The sender does not follow redirects, because a redirect could send the endpoint's secrets to
+/// another server. Each request is limited by the endpoint's timeout, and at most 2 MiB of a
+/// response body is read.
+///
+/// A sender is not thread-safe. Use it within the calls of one sink, for one request at a time.
 public interface HttpSender extends AutoCloseable {
-  /// The size of a request that common proxies accept by default.
+  /// A request body size, in bytes, that common proxies accept in their default configuration. The
+  /// sender does not enforce it. Pass it to a [Bisector] as the size of a part.
   int BODY_BYTES = 1_000_000;
 
-  /// What the server has answered. Its texts can repeat secrets, see [HttpSender#quote].
+  /// An HTTP response. The server can echo secrets in it, so pass its strings through
+  /// [HttpSender#quote] before you show or log them.
   interface Response {
+    /// Returns the HTTP status code.
     int status();
 
+    /// Returns the first 2 MiB of the body, decoded as UTF-8.
     String body();
 
+    /// Returns whether the status code is 2xx.
     boolean isSuccess();
 
-    /// Whether the content of the request may be at fault.
+    /// Returns whether the content of the request may have caused the error. This is true for the
+    /// status codes 400, 403, 406, 409, 413, 415, 422 and 451.
     boolean isRefusal();
 
-    /// The `message` or `error` of a JSON body; empty if it has none.
+    /// Returns the `message` or `error` property of a JSON body, or an empty string if there is
+    /// neither.
     String message();
 
-    /// The text or number at a JSON pointer like `/results/0/error`; empty if there is none.
+    /// Reads a string or number from a JSON body.
+    ///
+    /// @param pointer A JSON pointer, such as `/results/0/error`.
+    /// @return The value as a string, or an empty string if there is no such value.
     String text(String pointer);
 
-    /// The length of the array at a JSON pointer; 0 if there is none.
+    /// Reads the length of an array in a JSON body.
+    ///
+    /// @param pointer A JSON pointer, such as `/results`.
+    /// @return The number of elements, or 0 if there is no such array.
     int length(String pointer);
 
-    /// The exception for a response that is no success. It is a [io.relais.spi.Sink.TryLater] if
-    /// the header `Retry-After` asks for a pause.
+    /// Creates the exception that a sink should throw for an unsuccessful response.
+    ///
+    /// @param message The message for operators, usually from [HttpSender#describe].
+    /// @return A [io.relais.spi.Sink.TryLater] if the `Retry-After` header requests a delay,
+    ///   otherwise a plain `IOException`.
     IOException failure(String message);
 
-    /// @param words describes a response that is no success, like [HttpSender#describe]
-    /// @throws IOException if another attempt may succeed
+    /// Converts this response to the result of a [Bisector.Attempt].
+    ///
+    /// @param words Describes an unsuccessful response for operators, such as
+    ///   [HttpSender#describe].
+    /// @return [Bisector.Stored#ALL] for a success, or a [Bisector.Refused] for a
+    ///   [refusal][#isRefusal]. The fault is `PERMISSION` for status 403, `SIZE` for 413, and
+    ///   otherwise `SOME_ITEMS`.
+    /// @throws IOException For any other status, because another attempt may succeed. The exception
+    ///   comes from [#failure].
     Bisector.Outcome outcome(Function<Response, String> words) throws IOException;
   }
 
-  /// @param url at the server of the endpoint, because it gets the endpoint's headers
-  /// @throws IOException if there is no response, with a message for operators
+  /// Sends a POST request with the endpoint's headers, and waits for the response.
+  ///
+  /// @param url The URL of the request. It must point to the endpoint's server, because the request
+  ///   contains the endpoint's secrets.
+  /// @param contentType The value of the `Content-Type` header.
+  /// @param body The request body.
+  /// @return The response, whatever its status code.
+  /// @throws IOException If the request cannot be sent, or no response arrives in time. The message
+  ///   is suitable for operators.
+  /// @throws InterruptedException If the thread is interrupted.
   Response post(URI url, String contentType, byte[] body) throws IOException, InterruptedException;
 
-  /// A response in words for operators.
+  /// Describes a response for operators, without secrets. The description has the server's address,
+  /// the status code, the server's error message, and advice for common errors.
   String describe(Response response);
 
-  /// Shortens what the server said, and removes any secrets of the last request from it.
+  /// Makes a string from the server safe to show or log. It removes the secrets of the most recent
+  /// request, and shortens the string with [Toolkit#oneLine].
+  ///
+  /// @param said A string from a response.
   String quote(String said);
 
+  /// Closes the sender's connections.
   @Override
   void close();
 }

@@ -3,7 +3,8 @@ package io.relais.spi.toolkit;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-/// Looks for the [Toolkit] once. The class loader of a plugin would not find it.
+/// Loads the [Toolkit] once, with the class loader of the SPI. A plugin's class loader cannot see
+/// the implementation.
 final class InstalledToolkit {
   static final Optional<Toolkit> FOUND =
       ServiceLoader.load(Toolkit.class, Toolkit.class.getClassLoader()).findFirst();

@@ -12,17 +12,32 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Notes what a destination has said about each item of a batch. If the batch fails halfway, the
-/// next attempt leaves out what is stored. A server that takes only a little each time would
-/// otherwise get the same beginning forever.
+/// Tracks which items of a batch the destination has stored or refused, for destinations that
+/// acknowledge each item separately. If the destination accepts or refuses a request as a whole,
+/// use a [Bisector] instead.
 ///
-/// Owner: the thread of its sink. Any thread may report answers. Limits: one batch for each stream.
+/// If a batch fails partway, the retry skips the items that are already stored. Without this, a
+/// destination that accepts only a few items per attempt would receive the start of the batch
+/// forever. Keep one instance for the lifetime of a sink. It remembers one unfinished batch per
+/// stream, in memory.
+///
+/// [#onStored] and [#onRefused] are thread-safe, so the callbacks of a client library can call
+/// them. [#write] is not thread-safe, and must be called only from the sink's `write` method.
+///
+/// @param <T> The type of the items.
 public final class Receipts<T> {
-  /// Sends items, and reports each answer to the receipts.
+  /// Sends items to the destination. [Receipts#write] calls it on the caller's thread, up to three
+  /// times per attempt.
+  ///
+  /// @param <T> The type of the items.
   public interface Sender<T> {
-    /// Returns when each item has its answer.
+    /// Sends items, and blocks until the result for each item has been reported to
+    /// [Receipts#onStored] or [Receipts#onRefused].
     ///
-    /// @throws IOException if another attempt may succeed
+    /// @param items The items to send. The list is never empty.
+    /// @throws IOException If another attempt may succeed. The retry skips the items that were
+    ///   reported as stored before the exception.
+    /// @throws InterruptedException If the thread is interrupted.
     void send(List<T> items) throws IOException, InterruptedException;
   }
 
@@ -35,16 +50,28 @@ public final class Receipts<T> {
   private final Queue<T> stored = new ConcurrentLinkedQueue<>();
   private final Queue<Refusal<T>> refused = new ConcurrentLinkedQueue<>();
 
-  /// @param id gives equal values for an item at each attempt
+  /// Creates an instance without any receipts.
+  ///
+  /// @param id Returns the identity of an item, such as [SinkRecord#id]. The value must be equal
+  ///   for the same item in every attempt.
   public Receipts(Function<T, Object> id) {
     this.id = id;
   }
 
-  /// Sends the items that no earlier attempt has stored. If some are stored and others refused, the
-  /// first refused item is sent again, and if it is stored then, the others too.
+  /// Sends the items of a batch that no earlier attempt has stored.
   ///
-  /// @param nextOffset where the batch ends in its stream
-  /// @param refusals is told only at the end, because a batch that fails comes again
+  /// If the destination stores some items and refuses others, this method sends the first refused
+  /// item again, in case the cause was fixed in the middle of the batch. If that item is now
+  /// stored, the other refused items are sent again too.
+  ///
+  /// @param stream The batch's [io.relais.spi.Batch#stream].
+  /// @param nextOffset The batch's [io.relais.spi.Batch#nextOffset].
+  /// @param items All items of the batch.
+  /// @param sender Sends the items.
+  /// @param refusals Receives each refused item with the reason. It is called only at the end of a
+  ///   successful attempt, because a failed batch is retried.
+  /// @throws IOException If the sender fails. Let it propagate, so that Relais retries the batch.
+  /// @throws InterruptedException If the thread is interrupted.
   public void write(
       long stream, long nextOffset, List<T> items, Sender<T> sender, BiConsumer<T, String> refusals)
       throws IOException, InterruptedException {
@@ -79,7 +106,8 @@ public final class Receipts<T> {
     }
   }
 
-  /// Somebody may have mended a wrong permission in the middle of the batch.
+  /// Retries refused items, because an operator may have fixed a permission in the middle of the
+  /// batch.
   private void confirmRefusals(Sender<T> sender) throws IOException, InterruptedException {
     if (stored.isEmpty() || refused.isEmpty()) {
       return;
@@ -95,11 +123,17 @@ public final class Receipts<T> {
     }
   }
 
+  /// Records that the destination has stored an item. Any thread may call this method while
+  /// [Sender#send] is running.
   public void onStored(T item) {
     stored.add(item);
   }
 
-  /// For an item that the destination will never take.
+  /// Records that the destination will never accept an item. Any thread may call this method while
+  /// [Sender#send] is running.
+  ///
+  /// @param item The refused item.
+  /// @param reason A short sentence for operators, without secrets.
   public void onRefused(T item, String reason) {
     refused.add(new Refusal<>(item, reason));
   }

@@ -4,20 +4,30 @@ import io.relais.spi.Batch;
 import io.relais.spi.Sink;
 import java.io.IOException;
 
-/// What the body of a [SinkRecord] is.
+/// The format of a [SinkRecord]'s body. Use this enum as the type of a setting to let operators
+/// choose the format.
 public enum RecordFormat {
-  /// JSON with the topic, the payload and the properties.
+  /// One record per message, as JSON with the topic, the payload and the properties.
   MESSAGE,
-  /// JSON for each point that the rule has read. Only this one needs [Sink#needsPoints].
+  /// One record per point that the rule has extracted, as JSON. This is the only format for which
+  /// [Sink#needsPoints] must return true.
   POINT,
-  /// The payload as it is.
+  /// One record per message, whose body is the unchanged payload.
   PAYLOAD;
 
-  /// The text for a key that chooses the format.
+  /// A description for the [io.relais.spi.Key] annotation of a setting that selects the format.
   public static final String MEANING =
       "What Relais sends to the server: the `message` as JSON, each `point` as JSON, or only the `payload`.";
 
-  /// Does [Sink#write] with records of this format.
+  /// Implements [Sink#write] for a sink that sends records. It converts a batch to records in this
+  /// format, sends those that no earlier attempt has stored, and reports refused records to Relais.
+  ///
+  /// @param batch The batch that was passed to the sink.
+  /// @param receipts The sink's receipts, usually created with `new Receipts<>(SinkRecord::id)`.
+  /// @param sender Sends records, and reports the result for each record to `receipts`.
+  /// @param rejections The rejections that were passed to the sink.
+  /// @throws IOException If the sender fails. Let it propagate, so that Relais retries the batch.
+  /// @throws InterruptedException If the thread is interrupted.
   public void write(
       Batch batch,
       Receipts<SinkRecord> receipts,

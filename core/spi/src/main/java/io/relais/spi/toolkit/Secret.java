@@ -7,15 +7,24 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A password or token, given directly or in a file. With neither, it is empty.
+/// A password or token that is given either directly or in a file. If neither is given, the secret
+/// is the empty string.
 ///
-/// The file is read at each use, so a new secret needs no restart.
+/// Each call of [#read] reads the file again, so operators can rotate the secret without a restart.
+///
+/// @param value The secret itself, or null.
+/// @param file A file that contains the secret, or null. It takes precedence over `value`.
 public record Secret(@Nullable String value, @Nullable Path file) {
-  /// Stands for a stored secret that the node cannot decrypt. It is also a URL that leads nowhere.
+  /// The placeholder that Relais substitutes for a stored secret that the node cannot decrypt. It
+  /// is also a well-formed URL that does not resolve, so it can replace a secret URL.
   public static final String MISSING = "https://secret-is-missing.invalid";
 
   private static final int BYTES_MAX = 64 << 10;
 
+  /// Returns the current secret. From a file, this method reads at most 64 KiB, decodes it with
+  /// [Toolkit#text], and strips leading and trailing whitespace.
+  ///
+  /// @throws IOException If the file cannot be read, or the value is [#MISSING].
   public String read() throws IOException {
     if (MISSING.equals(value)) {
       throw new IOException(
@@ -31,6 +40,7 @@ public record Secret(@Nullable String value, @Nullable Path file) {
     }
   }
 
+  /// Returns a fixed string, so that the secret cannot end up in a log.
   @Override
   public String toString() {
     return "(secret)";

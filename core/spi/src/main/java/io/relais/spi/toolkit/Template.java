@@ -9,24 +9,38 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A text with names in braces, like `plant.{site}`.
+/// A string with placeholders in braces, such as `plant.{site}`. A placeholder's name consists of 1
+/// to 64 ASCII letters, digits, underscores, dots and hyphens. Braces cannot be escaped.
+///
+/// To fill a template from a [SinkRecord], call `template.fill(record::value)`.
+///
+/// @param text The string with its placeholders.
 public record Template(String text) {
-  /// What [SinkRecord#value] knows besides the named levels of the rule.
+  /// The placeholders that [SinkRecord#value] supports in addition to the rule's named levels:
+  /// `topic` for the MQTT topic, `rule` for the rule's name, and `client` for the publisher's
+  /// client ID.
   public static final List<String> RECORD_NAMES = List.of("topic", "rule", "client");
 
   private static final Pattern NAME = Pattern.compile("\\{([\\w.-]{1,64})}");
 
-  /// @throws IllegalArgumentException with what is wrong
+  /// Creates a template.
+  ///
+  /// @throws IllegalArgumentException If a brace is not part of a valid placeholder. The message is
+  ///   suitable for [Violations#parses].
   public Template {
     if (!NAME.matcher(text).replaceAll("").matches("[^{}]*")) {
       throw new IllegalArgumentException("has a brace that is not part of a name like {site}");
     }
   }
 
+  /// Returns the names of the placeholders in order of appearance, including duplicates.
   public List<String> names() {
     return NAME.matcher(text).results().map(match -> match.group(1)).toList();
   }
 
+  /// Returns the string with each placeholder replaced by its value.
+  ///
+  /// @param values Returns the value for a placeholder's name. It must not return null.
   public String fill(UnaryOperator<String> values) {
     return text.indexOf('{') < 0
         ? text
@@ -34,13 +48,23 @@ public record Template(String text) {
             .replaceAll(match -> Matcher.quoteReplacement(values.apply(match.group(1))));
   }
 
-  /// Checks a key whose value, if it has one, is a template.
+  /// Validates a setting whose value is a template. The value must not be empty, or contain control
+  /// characters or stray braces.
+  ///
+  /// @param violations Receives the errors.
+  /// @param key The name of the setting.
+  /// @param text The value of the setting. Null is valid.
   public static void check(Violations violations, String key, @Nullable String text) {
     violations.text(key, text);
     violations.parses(key, () -> new Template(Objects.requireNonNullElse(text, "")));
   }
 
-  /// The named levels that a rule must have to fill these templates.
+  /// Returns the named levels that a rule's filter needs to fill the given templates. These are all
+  /// placeholders except [#RECORD_NAMES]. Use this method to implement
+  /// [io.relais.spi.Sink.Settings#levels].
+  ///
+  /// @param templates The templates. Null elements are ignored.
+  /// @throws IllegalArgumentException If a template is invalid.
   public static List<String> levels(@Nullable String... templates) {
     return Stream.of(templates)
         .filter(Objects::nonNull)

@@ -8,10 +8,16 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// What needs the libraries of Relais, which a plugin cannot see. Only Relais implements this. Any
-/// thread may use it, also in the constructor of a settings record.
+/// Gives plugins access to HTTP, TLS and JSON functions that depend on Relais's own libraries,
+/// which a plugin's class loader cannot see. Only Relais implements this interface.
+///
+/// The toolkit is thread-safe. It needs no running node, so it can also be used in the constructor
+/// of a settings record.
 public interface Toolkit {
-  /// @throws IllegalStateException if Relais is not on the class path
+  /// Returns the shared instance.
+  ///
+  /// @throws IllegalStateException If Relais is not on the class path. In tests, add the dependency
+  ///   `io.relais:relais-junit`.
   static Toolkit get() {
     return InstalledToolkit.FOUND.orElseThrow(
         () ->
@@ -19,39 +25,64 @@ public interface Toolkit {
                 "The toolkit needs Relais on the class path; in tests, add io.relais:relais-junit"));
   }
 
-  /// Makes a text from outside fit for a log: one line, cut after 300 characters.
+  /// Makes an untrusted string safe for a log. It truncates the string after 300 characters, and
+  /// replaces each run of spaces and control characters, including line breaks, with one space.
+  ///
+  /// @return A single line, which ends with `...` if it was truncated.
   static String oneLine(String text) {
     int charsMax = 300;
     String cut = text.length() > charsMax ? text.substring(0, charsMax) + "..." : text;
     return cut.replaceAll("[\\p{Cc}\\p{Cs} ]+", " ").strip();
   }
 
-  /// It connects at its first request.
+  /// Creates a sender for an HTTP endpoint. The sender connects at its first request, so you can
+  /// call this method from [io.relais.spi.Sink.Settings#open].
+  ///
+  /// @return A new sender, which the caller must close.
   HttpSender http(Endpoint endpoint);
 
-  /// Checks the URL of an HTTP service.
+  /// Validates the URL of an HTTP service. The URL must use `http` or `https`, and must not contain
+  /// a user name or password.
   ///
-  /// @param insecure allows `http` to another machine
-  /// @return what is wrong, as the end of a sentence about a key; null: nothing
+  /// @param url The URL to check.
+  /// @param insecure Whether to allow unencrypted `http` to another machine.
+  /// @return The error, as the rest of a sentence that starts with the setting's name, or null if
+  ///   the URL is valid.
   @Nullable String httpUrlProblem(String url, boolean insecure);
 
-  /// Parses a URL with this scheme, or with an `s` after it for TLS. The ports are the defaults.
+  /// Parses the URL of a server. The URL can list several hosts, separated by commas, and must not
+  /// contain a user name or password.
   ///
-  /// @throws IllegalArgumentException with the end of a sentence about a key
+  /// @param url The URL, such as `kafka://a:9092,b:9092`.
+  /// @param scheme The expected scheme, such as `kafka`. The same scheme followed by `s` selects
+  ///   TLS.
+  /// @param port The default port without TLS.
+  /// @param tlsPort The default port with TLS.
+  /// @throws IllegalArgumentException If the URL is invalid. The message is the rest of a sentence
+  ///   that starts with the setting's name.
   ServerAddress address(String url, String scheme, int port, int tlsPort);
 
-  /// Reads the certificates and the key. The caller must turn on the check of the host name.
+  /// Creates a TLS context from the `ca`, `certificate` and `certificate-key` settings. The context
+  /// does not verify host names, so the caller must enable that check in its client library.
+  ///
+  /// @throws IOException If a file cannot be read, or its content is invalid.
   SSLContext tls(ConnectionKeys keys) throws IOException;
 
-  /// The records for a batch, in its order.
+  /// Converts a batch to records, in the order of its messages.
+  ///
+  /// @see RecordFormat#write
   List<SinkRecord> records(Batch batch, RecordFormat format);
 
-  /// A JSON array of objects with `time`, `tags` and `fields`.
+  /// Formats points as a JSON array. Each element is an object with the properties `time` (ISO
+  /// 8601, in UTC), `tags` and `fields`.
   String json(List<Point> points);
 
-  /// Decodes a text file as editors save it: UTF-8 or UTF-16, with or without a byte order mark.
+  /// Decodes the content of a text file in UTF-8 or UTF-16, with or without a byte order mark.
+  /// Invalid bytes become the replacement character U+FFFD.
+  ///
+  /// @param file The content of the file.
   String text(byte[] file);
 
-  /// The time of day.
+  /// Returns the wall clock that Relais uses.
   InstantSource clock();
 }
