@@ -1,5 +1,7 @@
-// Open, because relais-rocksdb and the other additions use its internal packages at run time.
-// It finds its own features by released-features.txt.
+// The module is open because relais-rocksdb and the other optional jars use its internal packages
+// at run time. It finds its built-in features through released-features.txt.
+
+/// An MQTT broker that runs inside a Java application.
 open module io.relais.embedded {
   requires transitive relais.api;
   requires transitive io.relais.spi;

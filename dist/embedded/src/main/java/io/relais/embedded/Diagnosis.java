@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Says why messages may not have reached a topic filter, from what the node remembers of its
-/// clients.
+/// Builds the report of [Relais#explain]: why messages may not have reached a topic filter, based
+/// on the client activity that the node has recorded.
 record Diagnosis(Administration broker, Explainer explainer, String filter) {
   private static final int LINES_MAX = 20;
 
@@ -73,8 +73,9 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
                 denial(client, topic).orElse(String.valueOf(refusal.detail()))));
   }
 
-  /// What *explain* says about the same message now. Of a client that has left, it lacks the groups
-  /// and rules of the login, so then it only names a policy.
+  /// Asks the `Explainer` why the same message would be denied now. The groups and login rules of a
+  /// disconnected client are no longer known, so for such a client only a denial by a policy is
+  /// reported.
   private Optional<String> denial(DeviceFacts client, String topic) {
     boolean isConnected = broker.clients().nodeOf(client.clientId()) != null;
     if (Topics.problemWithName(topic) != null || (!isConnected && client.visits().isEmpty())) {
@@ -121,7 +122,8 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
                             Objects.requireNonNullElse(refusal.detail(), refusal.reason()))));
   }
 
-  /// Advice with `relais ctl` is for a server. The last full stop goes too.
+  /// Removes sentences that recommend `relais ctl`, which applies only to a standalone server. Also
+  /// removes the final period.
   private static String withoutCommands(String sentences) {
     return Stream.of(sentences.split("\\.( |$)", 0))
         .filter(sentence -> !sentence.contains("`relais ctl"))

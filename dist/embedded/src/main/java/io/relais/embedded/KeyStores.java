@@ -8,7 +8,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Makes an `SSLContext` of a key store.
+/// Creates an `SSLContext` from a key store.
 final class KeyStores {
   private KeyStores() {}
 

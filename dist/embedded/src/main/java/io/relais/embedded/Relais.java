@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// An MQTT broker inside this program.
+/// An MQTT broker that runs inside this application.
 ///
 /// ```java
 /// try (var broker = Relais.builder().start()) {
@@ -55,8 +55,15 @@ import org.slf4j.LoggerFactory;
 /// }
 /// ```
 ///
-/// It logs through SLF4J, and changes nothing in the JVM. Any thread may use it. After [#close],
-/// methods that need the broker throw `IllegalStateException`.
+/// The broker runs, and keeps the JVM alive, until you [close][#close] it. It also stops after a
+/// fatal error, see [RelaisBuilder#onFailure]. Methods that need a running broker then throw an
+/// [IllegalStateException].
+///
+/// The broker logs through SLF4J, and changes no JVM-wide state: it sets no system properties,
+/// handles no signals, and never exits the process.
+///
+/// This class is thread-safe. Methods that wait for the broker have the time limit that [Broker]
+/// describes.
 public final class Relais implements Broker, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relais.class);
 
@@ -67,8 +74,9 @@ public final class Relais implements Broker, AutoCloseable {
   private final Map<String, String> bound = new HashMap<>();
   private final @Nullable URI dashboard;
   private volatile boolean isClosed;
-  private boolean hasClosedClients; // under the lock
+  private boolean hasClosedClients; // guarded by `stopping`
 
+  /// Returns a new builder with the default settings.
   public static RelaisBuilder builder() {
     return new RelaisBuilder();
   }
@@ -144,7 +152,7 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// The keys that give another broker the same addresses.
+  /// Returns the settings that bind another broker to the same addresses.
   Map<String, String> bound() {
     return bound;
   }
@@ -180,86 +188,126 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// The port of the first listener.
+  /// Returns the port of the first listener, or -1 if that listener is a Unix socket.
   public int port() {
     return uri().getPort();
   }
 
-  /// Where a client on this machine reaches the first listener, like `tcp://127.0.0.1:40321`.
+  /// Returns the URI at which a client on this machine can reach the first listener, such as
+  /// `tcp://127.0.0.1:40321`.
   public URI uri() {
     return listeners.getFirst();
   }
 
-  /// The same for all listeners at the start. The schemes are `tcp`, `ssl`, `ws`, `wss` and `unix`.
+  /// Returns the URIs of all listeners that the broker opened at startup, in the form of [#uri].
+  /// The schemes are `tcp`, `ssl`, `ws`, `wss` and `unix`.
   public List<URI> listeners() {
     return listeners;
   }
 
-  /// The address of the dashboard and the REST API, if they were asked for.
+  /// Returns the URI of the dashboard and the REST API, or an empty optional if they are not
+  /// enabled.
+  ///
+  /// @see RelaisBuilder#dashboard
   public Optional<URI> dashboard() {
     return Optional.ofNullable(dashboard);
   }
 
-  /// How to sign in to the dashboard for the first time, until somebody has. It may contain a
-  /// password.
+  /// Returns instructions for the first sign-in to the dashboard. They may contain a password.
+  ///
+  /// @return The instructions, as determined at startup. Empty if the dashboard is not enabled, if
+  ///   `admin.password` is set, or if the first sign-in had already taken place.
   public Optional<String> firstSignIn() {
     return Optional.ofNullable(node.admin()).map(AdminListener::firstSignIn);
   }
 
-  /// Publishes a text with QoS 0.
+  /// Publishes a string with QoS 0 and without the retain flag, like [#publish(Message)].
+  ///
+  /// @param topic The topic name.
+  /// @param text The payload, which is encoded as UTF-8.
   public void publish(String topic, String text) {
     publish(Message.of(topic, text));
   }
 
+  /// Publishes a message, and blocks until the broker has handled it as its QoS requires. Access
+  /// rules and interceptors do not apply. See [Broker#publish] for the exceptions.
   @Override
   public void publish(Message message) {
     handle().publish(message);
   }
 
+  /// Publishes a message without waiting for the result. See [Broker#publishAsync] for ordering and
+  /// limits.
   @Override
   public CompletableFuture<Void> publishAsync(Message message) {
     return handle().publishAsync(message);
   }
 
+  /// Sends a message to a single client that has a matching subscription. See [Broker#publishTo]
+  /// for the conditions.
+  ///
+  /// @return True if the message was sent or queued.
   @Override
   public boolean publishTo(String clientId, Message message) {
     return handle().publishTo(clientId, message);
   }
 
+  /// Registers a listener that receives the retained messages that match a topic filter, and then
+  /// each new matching message. [Subscription] describes how the listener is called.
+  ///
+  /// @return The subscription. Close it to unsubscribe.
+  /// @throws IllegalArgumentException If the filter is invalid.
   @Override
   public Subscription subscribe(String filter, Consumer<Message> listener) {
     return new Subscription(handle().subscribe(filter, listener));
   }
 
+  /// Registers a listener for the events that occur on this node from now on. [Subscription]
+  /// describes how the listener is called. To receive the events of the very first client too, use
+  /// [RelaisBuilder#onEvent].
+  ///
+  /// @return The subscription. Close it to stop receiving events.
   @Override
   public Subscription onEvent(Consumer<Event> listener) {
     return new Subscription(handle().onEvent(listener));
   }
 
+  /// Returns the sorted IDs of the clients that are connected to this node.
   @Override
   public List<String> clients() {
     return handle().clients();
   }
 
+  /// Returns the client with this ID, or an empty optional if it is not connected to this node.
   @Override
   public Optional<Client> client(String clientId) {
     return handle().client(clientId);
   }
 
+  /// Disconnects a client from this node, without deleting its session.
+  ///
+  /// @return True if the client was connected to this node.
   @Override
   public boolean disconnect(String clientId) {
     return handle().disconnect(clientId);
   }
 
+  /// Disconnects a client, and deletes its session, including its subscriptions and queued
+  /// messages.
+  ///
+  /// @return True if the client had a session.
   @Override
   public boolean endSession(String clientId) {
     return handle().endSession(clientId);
   }
 
-  /// Waits until the listeners of this program have handled the messages and events that have
-  /// arrived.
+  /// Waits until the application's message and event listeners have processed everything that the
+  /// broker has received so far. Call this method before [#close] if your listeners need to
+  /// publish.
   ///
-  /// @return false if the time is over before, or this thread is interrupted
+  /// @param limit The maximum time to wait.
+  /// @return True if the listeners have caught up. False if the time ran out, or the thread was
+  ///   interrupted.
   public boolean awaitListeners(Duration limit) {
     try {
       return handle().awaitListeners(limit);
@@ -269,9 +317,15 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// Counts of this node. Those of messages are since its start, and count PUBLISH packets.
+  /// A snapshot of this node's statistics. The totals count from the start of the node.
   ///
-  /// @param sessions those in the store
+  /// @param clients The number of clients that are connected to this node.
+  /// @param sessions The number of sessions in the store.
+  /// @param queuedMessages The number of messages that are queued in the store.
+  /// @param retainedMessages The number of retained messages.
+  /// @param receivedMessages The total number of PUBLISH packets received.
+  /// @param sentMessages The total number of PUBLISH packets sent.
+  /// @param droppedMessages The total number of messages dropped.
   public record Figures(
       long clients,
       long sessions,
@@ -281,7 +335,7 @@ public final class Relais implements Broker, AutoCloseable {
       long sentMessages,
       long droppedMessages) {}
 
-  /// It also works after [#close].
+  /// Returns the current statistics of this node. This method also works after [#close].
   public Figures figures() {
     Administration broker = node.broker().administration();
     StateSizes sizes = broker.store().sizes();
@@ -296,31 +350,39 @@ public final class Relais implements Broker, AutoCloseable {
         counts.droppedMessages());
   }
 
-  /// How many sessions and shared groups would get a message to a topic. Persistent sessions count
-  /// also while they are away or on another node, the others only on this node.
+  /// Returns how many sessions and shared subscription groups would receive a message on a topic.
+  /// Persistent sessions count even while their clients are offline or connected to another node.
+  /// Other sessions count only if they are on this node.
+  ///
+  /// @param topic A topic name, without wildcards.
   public int subscribers(String topic) {
     return Audience.onThisNode(running(), topic, unused -> true).count();
   }
 
-  /// Says in a few lines what clients have done that concerns a topic filter: who is connected, who
-  /// was refused and by which rule, and what was published elsewhere. The text is for people.
+  /// Returns a short report that helps to find out why messages do not arrive on a topic filter. It
+  /// lists which clients are connected and subscribed, which were refused and by which rule, and
+  /// what they published to other topics. The report is meant for people, so do not parse it.
+  ///
+  /// @throws IllegalArgumentException If the filter is invalid.
   public String explain(String filter) {
     NodeBroker.requireFilter(filter);
     return new Diagnosis(running(), node.controls().explainer(), filter).text(clients());
   }
 
-  /// Closes the connection of a client without a word, as a bad network would. Its will is
-  /// published.
+  /// Closes a client's connection without sending DISCONNECT, as a network failure would. The
+  /// client's will message is published.
   ///
-  /// @return whether it was connected to this node
+  /// @return True if the client was connected to this node.
   public boolean drop(String clientId) {
     return await(running().clients().drop(clientId));
   }
 
-  /// Creates or replaces a channel that tells people about alarms, as the dashboard does.
+  /// Creates or replaces a notification channel for alarms, as you can in the dashboard.
   ///
-  /// @throws IllegalArgumentException with all that is wrong with it
-  /// @throws IllegalStateException if the broker cannot store it
+  /// @param name The name of the channel.
+  /// @param channel The definition of the channel.
+  /// @throws IllegalArgumentException If the channel is invalid. The message lists all errors.
+  /// @throws IllegalStateException If the broker cannot store the channel.
   public void putChannel(String name, Channel channel) {
     var unused = running();
     try {
@@ -335,18 +397,21 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// False after [#close], [#kill] or a failure.
+  /// Returns whether the broker is running. The result is false after [#close], [#kill] or a fatal
+  /// error.
   public boolean isRunning() {
     return !isClosed;
   }
 
-  /// Whether it takes clients: they are not held or closed, and a cluster has its majority.
+  /// Returns whether the broker accepts clients. The result is false while clients are
+  /// [held][RelaisBuilder#holdClients], after [#closeClients], while a cluster has no majority, and
+  /// after the broker has stopped.
   public boolean isReady() {
     return !isClosed && node.isReady() && node.broker().administration().store().takesClients();
   }
 
-  /// Lets in the clients, bridges and sources that [RelaisBuilder#holdClients] has kept waiting. It
-  /// does nothing after [#closeClients] or [#close].
+  /// Admits the clients, and starts the bridges and sources, that [RelaisBuilder#holdClients] has
+  /// kept waiting. This method has no effect after [#closeClients] or [#close].
   public void admitClients() {
     stopping.lock();
     try {
@@ -358,8 +423,9 @@ public final class Relais implements Broker, AutoCloseable {
     }
   }
 
-  /// Ends all clients, bridges and sources for good, so that no further message is acknowledged.
-  /// The program can still publish until [#close].
+  /// Disconnects all clients, and stops all bridges and sources, so that the broker acknowledges no
+  /// further messages. This cannot be undone. The application can still publish until it calls
+  /// [#close].
   public void closeClients() {
     stopping.lock();
     try {
@@ -386,14 +452,18 @@ public final class Relais implements Broker, AutoCloseable {
     return node.broker().administration();
   }
 
-  /// For tests: stops like [#close], but tells neither the clients nor the other nodes of a
-  /// cluster.
+  /// Simulates a crash in tests. The broker stops as with [#close], but notifies neither its
+  /// clients nor the other nodes of a cluster.
   public void kill() {
     stop(node::kill);
   }
 
-  /// Disconnects the clients, and stops all threads. A node of a cluster first hands its work to
-  /// the others. It can be called again.
+  /// Disconnects the clients, and stops the broker and its threads. A cluster node first hands its
+  /// work over to the other nodes. Calling this method again has no effect.
+  ///
+  /// This method does not wait until MQTT subscribers have received their messages. Pending
+  /// [#publishAsync] calls get five seconds to complete. Each of the application's listeners gets
+  /// five seconds to process its backlog, and cannot publish during that time.
   @Override
   public void close() {
     stop(node::close);
@@ -401,9 +471,9 @@ public final class Relais implements Broker, AutoCloseable {
 
   private void stop(Runnable how) {
     if (isClosed && node.handle().isInListener()) {
-      return; // the first caller waits for this listener
+      return; // the thread that is closing the broker waits for this listener
     }
-    boolean wasInterrupted = Thread.interrupted(); // it would leave the work half done
+    boolean wasInterrupted = Thread.interrupted(); // an interrupt would abort the shutdown
     stopping.lock();
     try {
       if (!isClosed) {

@@ -39,12 +39,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 
-/// Describes a broker. By default, it keeps everything in memory, listens on a free port of
-/// 127.0.0.1, and lets every client in.
+/// Configures and starts an embedded broker. Get a builder from [Relais#builder].
 ///
-/// The methods override [#yaml] or [#configFile], and [#port] and [#listen] replace all listeners
-/// of it. Environment variables are not read. A builder is for one thread, and can start several
-/// brokers.
+/// By default, the broker keeps everything in memory, listens on a free port of 127.0.0.1, and
+/// accepts every client.
+///
+/// Settings made with the builder's methods override those from [#yaml] or [#configFile], and
+/// [#port] and [#listen] replace all listeners of that configuration. Environment variables are
+/// ignored. Most values are validated only by [#start].
+///
+/// This class is not thread-safe. One builder can start several brokers.
 public final class RelaisBuilder {
   private static final Logger LOG = LoggerFactory.getLogger(RelaisBuilder.class);
   private static final long MEMORY_BYTES = 256L << 20;
@@ -74,17 +78,20 @@ public final class RelaisBuilder {
 
   RelaisBuilder() {}
 
-  /// Listens for MQTT on this port of 127.0.0.1; 0: on a free one. For other addresses, see
-  /// [#listen].
+  /// Listens for MQTT connections on a port of 127.0.0.1. This is the first listener, ahead of any
+  /// that you add with [#listen]. Use `listen` for other addresses.
+  ///
+  /// @param port The TCP port, or 0 for any free port.
   public RelaisBuilder port(int port) {
     this.port = port;
     return this;
   }
 
-  /// Adds a listener, in place of the default one.
+  /// Adds a listener. If you call this method, the default listener is not opened.
   ///
-  /// @param address `[TRANSPORT://]HOST:PORT[/PATH]`, like `0.0.0.0:1883` or
-  ///   `websocket://127.0.0.1:0`. The schemes of [Relais#listeners] work too
+  /// @param address The address as `[TRANSPORT://]HOST:PORT[/PATH]`, such as `0.0.0.0:1883` or
+  ///   `websocket://127.0.0.1:0`. Port 0 selects a free port. The URI schemes of [Relais#listeners]
+  ///   are also accepted as transports.
   public RelaisBuilder listen(String address) {
     listeners.add(
         address
@@ -94,46 +101,57 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Gives TLS to the listeners of [#listen] that need it, and have no certificate of their own.
+  /// Sets the TLS context for the `tls` and `secure-websocket` listeners added with [#listen],
+  /// except those that have their own certificate. [#start] fails if no listener uses the context.
   public RelaisBuilder tls(SSLContext context) {
     tls = Objects.requireNonNull(context);
     return this;
   }
 
-  /// The same with the key in a store. Its certificate entries are the authorities for client
-  /// certificates.
+  /// Sets the TLS context like [#tls(SSLContext)], from a key store.
   ///
-  /// @throws IllegalArgumentException if it has no key with this password
+  /// @param store A loaded key store with the server's private key and certificate. Its trusted
+  ///   certificate entries are the certificate authorities (CAs) for client certificates.
+  /// @param keyPassword The password of the private key.
+  /// @throws IllegalArgumentException If the store has no private key, is not loaded, or the
+  ///   password is wrong.
   public RelaisBuilder tls(KeyStore store, char[] keyPassword) {
     return tls(KeyStores.context(store, keyPassword));
   }
 
-  /// For a restart: takes the ports that an earlier broker with the same listeners had, also for
-  /// the dashboard.
+  /// Reuses the ports of an earlier broker, including its dashboard port, so that clients can
+  /// reconnect after a restart.
+  ///
+  /// @param earlier A broker that had the same listeners. Close it before you start the new one.
   public RelaisBuilder portsOf(Relais earlier) {
     keys.putAll(earlier.bound());
     return this;
   }
 
-  /// Keeps sessions and messages in this folder, so that they survive a restart. Needs
-  /// `io.relais:relais-rocksdb`.
+  /// Stores sessions and messages on disk, so that they survive a restart. This requires the
+  /// dependency `io.relais:relais-rocksdb`.
+  ///
+  /// @param folder The data directory.
   public RelaisBuilder data(Path folder) {
     keys.put("data", folder.toString());
     return this;
   }
 
-  /// Serves the dashboard and the REST API on this port of 127.0.0.1; 0: on a free one. Any key of
-  /// the section `admin` turns them on, too. Needs `io.relais:relais-admin`.
+  /// Serves the dashboard and the REST API on a port of 127.0.0.1. They are off by default, and any
+  /// setting in the `admin` section also enables them. This requires the dependency
+  /// `io.relais:relais-admin`.
+  ///
+  /// @param port The TCP port, or 0 for any free port.
   public RelaisBuilder dashboard(int port) {
     keys.put("admin.bind", "127.0.0.1:" + port);
     return this;
   }
 
-  /// Makes this a node of a cluster. [#start] then waits for a majority, so start the nodes at the
-  /// same time. Needs [#data] and `io.relais:relais-raft`.
+  /// Makes the broker a node of a cluster. [#start] then waits for a majority of the nodes, so
+  /// start them concurrently. This requires [#data] and the dependency `io.relais:relais-raft`.
   ///
-  /// @param node the name of this node
-  /// @param members `HOST:PORT` of each node, by name
+  /// @param node The name of this node.
+  /// @param members The cluster address of every node as `HOST:PORT`, by node name.
   public RelaisBuilder cluster(String node, Map<String, String> members) {
     keys.put("node.id", node);
     keys.put(
@@ -145,35 +163,41 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Adds a user. It is not stored.
+  /// Adds a user that clients can log in as, or replaces the password of a user added earlier.
+  /// These users are kept in memory only, and are checked before all other authentication sources.
+  ///
+  /// @see #allowAnonymous
   public RelaisBuilder user(String name, String password) {
     users.put(Objects.requireNonNull(name), password.getBytes(UTF_8));
     return this;
   }
 
-  /// Whether clients without a user name may connect. By default, they may on loopback, unless
-  /// there is a [#user] or an [#authenticator].
+  /// Sets whether clients without a user name may connect, on all listeners. By default, they may
+  /// connect on loopback only, and only if you have added no [#user] or [#authenticator].
   public RelaisBuilder allowAnonymous(boolean allowed) {
     allowsAnonymous = allowed;
     return this;
   }
 
-  /// The largest payload. The default is 1 MiB.
+  /// Sets the maximum payload size in bytes (`limits.payload-bytes`). The default is 1 MiB.
   public RelaisBuilder maxPayloadBytes(int bytes) {
     keys.put("limits.payload-bytes", Integer.toString(bytes));
     return this;
   }
 
-  /// The number of event loops. The default is 1.
+  /// Sets the number of event loops, which are the threads that serve connections
+  /// (`threads.loops`). The default is 1.
   public RelaisBuilder eventLoops(int count) {
     keys.put("threads.loops", Integer.toString(count));
     return this;
   }
 
-  /// How much of the heap the broker counts on. Its limits for queues, buffers and a store in
-  /// memory are shares of this. The default is 256 MiB, or half of the heap if that is less.
+  /// Sets how much of the heap the broker may assume for itself. Its limits for queues, buffers and
+  /// the in-memory store are fractions of this amount. The default is 256 MiB, or half of the
+  /// maximum heap size if that is less.
   ///
-  /// @throws IllegalArgumentException below 16 MiB
+  /// @param bytes The amount in bytes, at least 16 MiB.
+  /// @throws IllegalArgumentException If the amount is less than 16 MiB.
   public RelaisBuilder memoryBytes(long bytes) {
     if (bytes < MEMORY_BYTES_MIN) {
       throw new IllegalArgumentException(
@@ -183,11 +207,15 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Sets any key of docs/configuration.md, like `set("limits.queue-messages", 500)`.
+  /// Sets any setting from `docs/configuration.md`, for example `set("limits.queue-messages",
+  /// 500)`.
   ///
-  /// @param value a text as in a file, a number, boolean, `Duration`, `Path` or `URI`, a `List` of
-  ///   values, or a `Map` with the keys of a section
-  /// @throws IllegalArgumentException for any other value
+  /// @param key The full name of the setting or section. A number selects a list element, as in
+  ///   `listeners.0.tls`.
+  /// @param value A string in the notation of the configuration file, a number, a boolean, a
+  ///   `Duration`, a `Path`, a `URI`, a `List` of values, or a `Map` with the settings of a
+  ///   section.
+  /// @throws IllegalArgumentException If the value is null or has any other type.
   public RelaisBuilder set(String key, Object value) {
     switch (value) {
       case Duration time -> keys.put(key, time.toMillis() + "ms");
@@ -213,25 +241,27 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// Takes the text of a configuration file.
+  /// Uses a YAML string as the configuration file.
   ///
-  /// @throws IllegalStateException if there is a text or a file already
+  /// @param text The content of a configuration file.
+  /// @throws IllegalStateException If this method or [#configFile] has already been called.
   public RelaisBuilder yaml(String text) {
     requireNoFile();
     yaml = Objects.requireNonNull(text);
     return this;
   }
 
-  /// Reads a configuration file.
+  /// Uses a configuration file, which [#start] reads.
   ///
-  /// @throws IllegalStateException if there is a text or a file already
+  /// @param yamlFile The path of the YAML file.
+  /// @throws IllegalStateException If this method or [#yaml] has already been called.
   public RelaisBuilder configFile(Path yamlFile) {
     requireNoFile();
     file = Objects.requireNonNull(yamlFile);
     return this;
   }
 
-  /// To replace the first one would drop its users and access rules unnoticed.
+  /// Replacing the first configuration would silently discard its users and access rules.
   private void requireNoFile() {
     if (file != null || yaml != null) {
       throw new IllegalStateException(
@@ -239,35 +269,53 @@ public final class RelaisBuilder {
     }
   }
 
-  /// Adds a source of users, which is asked before the configured ones. The broker does not close
-  /// it.
+  /// Adds an authenticator. Authenticators are queried in the order in which you add them, after
+  /// the users from [#user] and before the configured authentication sources.
+  ///
+  /// [Authenticator] describes threads, time limits and failures. The broker does not close the
+  /// authenticator.
   public RelaisBuilder authenticator(Authenticator authenticator) {
     authenticators.add(Objects.requireNonNull(authenticator));
     return this;
   }
 
-  /// Adds a policy. The broker does not close it.
+  /// Adds an authorizer. An action is allowed only if the access rules and all authorizers allow
+  /// it.
+  ///
+  /// [Authorizer] describes threads, time limits and failures. The broker does not close the
+  /// authorizer.
   public RelaisBuilder authorizer(Authorizer authorizer) {
     authorizers.add(Objects.requireNonNull(authorizer));
     return this;
   }
 
-  /// Adds an interceptor, after the configured ones and those added before. The broker does not
-  /// close it.
+  /// Adds an interceptor, which runs after the configured interceptors and those added earlier.
+  ///
+  /// [Interceptor] describes threads, time limits and failures. The broker does not close the
+  /// interceptor.
   public RelaisBuilder interceptor(Interceptor interceptor) {
     interceptors.add(Objects.requireNonNull(interceptor));
     return this;
   }
 
-  /// Adds a plugin that is not a service on the class path. The configuration says which of its
+  /// Adds a plugin that is not registered as a service on the class path. The broker finds
+  /// registered plugins by itself. As with any [Plugin], the configuration determines which of its
   /// extensions run.
   public RelaisBuilder plugin(Plugin plugin) {
     plugins.add(Objects.requireNonNull(plugin));
     return this;
   }
 
-  /// Gets the messages that are published on this node, from the first one on. Unlike
-  /// [Relais#subscribe], it gets no retained messages from before, and none from other nodes.
+  /// Registers a listener for the messages that are published on this node, starting with the very
+  /// first message. Unlike with [Relais#subscribe], the listener receives neither previously
+  /// retained messages nor messages from other nodes.
+  ///
+  /// The listener stays registered until the broker stops. [Subscription] describes how it is
+  /// called.
+  ///
+  /// @param filter An MQTT topic filter.
+  /// @param listener Receives the matching messages.
+  /// @throws IllegalArgumentException If the filter is invalid.
   public RelaisBuilder onPublished(String filter, Consumer<Message> listener) {
     NodeBroker.requireFilter(filter);
     Objects.requireNonNull(listener);
@@ -275,41 +323,51 @@ public final class RelaisBuilder {
     return this;
   }
 
-  /// As [Relais#onEvent], from the first client on.
+  /// Registers an event listener like [Relais#onEvent], but before the first client can connect.
+  /// The listener stays registered until the broker stops.
   public RelaisBuilder onEvent(Consumer<Event> listener) {
     Objects.requireNonNull(listener);
     observers.add(broker -> broker.onEvent(listener));
     return this;
   }
 
-  /// [#start] takes the ports, but clients, bridges and sources wait until [Relais#admitClients].
-  /// So a program can subscribe first.
+  /// Keeps clients, bridges and sources waiting until you call [Relais#admitClients], so that the
+  /// application can subscribe first. [#start] still binds the ports.
   public RelaisBuilder holdClients() {
     holdsClients = true;
     return this;
   }
 
-  /// Is told when the broker has stopped by itself: its disk has failed, or an operator has removed
-  /// it from its cluster. That is logged in any case.
+  /// Sets the listener that is called if the broker stops by itself, for example because its disk
+  /// has failed or an operator has removed it from its cluster. The broker logs the error with or
+  /// without a listener, and does not restart.
+  ///
+  /// The listener is called at most once, on a dedicated thread, after the broker has stopped. It
+  /// may block. If it throws, the exception is ignored. It is not called for a normal
+  /// [Relais#close].
+  ///
+  /// @param listener Receives the cause. It replaces any listener that was set earlier.
   public RelaisBuilder onFailure(Consumer<Throwable> listener) {
     onFailure = Objects.requireNonNull(listener);
     return this;
   }
 
-  /// Starts a broker. When this returns, clients can connect.
+  /// Starts a broker. When this method returns, clients can connect, unless you have called
+  /// [#holdClients]. If it throws, nothing is left running.
   ///
-  /// @throws IllegalArgumentException with everything that is wrong with the settings, such as a
-  ///   missing file or plugin
-  /// @throws IllegalStateException if a library on the class path is too old
-  /// @throws java.io.UncheckedIOException if a port, a store or the dashboard is not available.
-  ///   Nothing runs then
+  /// @return The running broker, which the caller must close.
+  /// @throws IllegalArgumentException If the settings are invalid, or refer to a missing file or
+  ///   plugin. The message lists all errors.
+  /// @throws IllegalStateException If a library on the class path is too old.
+  /// @throws java.io.UncheckedIOException If a port, the store or the dashboard is unavailable, or
+  ///   a plugin fails to start.
   public Relais start() {
     var preloading =
         CompletableFuture.runAsync(
             Sockets::preload, Thread.ofPlatform().daemon().name("relais-preload")::start);
     requireJackson();
     Loaded loaded = load();
-    preloading.join(); // two threads that initialize the same classes can wait for each other
+    preloading.join(); // two threads that initialize the same classes can deadlock
     if (tls != null
         && loaded.configuration().listeners().stream()
             .noneMatch(one -> one.tls() != null && one.tls().fromProgram())) {
@@ -335,7 +393,8 @@ public final class RelaisBuilder {
         onFailure);
   }
 
-  /// Otherwise the broker would start, and fail when it first needs JSON.
+  /// Fails early if Jackson is unusable. Otherwise, the broker would start, and fail when it first
+  /// needs JSON.
   private static void requireJackson() {
     try {
       Class.forName(JacksonAnnotationIntrospector.class.getName());
@@ -406,14 +465,16 @@ public final class RelaisBuilder {
     }
   }
 
-  /// The options of the command mean nothing here.
+  /// Formats a problem without naming a command-line option as its origin. The builder passes its
+  /// settings as such options, but the user has never seen them.
   private static String inWordsOfTheBuilder(Problem problem) {
     return problem.origin() instanceof Origin.Option option && option.text().startsWith("--")
         ? problem.message()
         : problem.toString();
   }
 
-  /// @return empty unless the problem is about a feature whose plugin is missing
+  /// @return Advice on which dependency to add if the problem is caused by a missing plugin,
+  ///   otherwise an empty string.
   private static String dependencyFor(String problem, Plugins installed) {
     return FEATURE
         .matcher(problem)
