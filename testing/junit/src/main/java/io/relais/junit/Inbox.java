@@ -9,9 +9,10 @@ import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The messages of a test that it has not taken yet.
+/// The recorded messages that the current test has not consumed yet.
 ///
-/// Owner: its monitor. Limits: [#BYTES_MAX]; after that, the oldest messages are forgotten.
+/// Owner: any thread, under this object's monitor. Limits: [#BYTES_MAX]. Beyond that, the oldest
+/// messages are discarded.
 final class Inbox {
   static final String EVENTS = "$events/";
 
@@ -36,7 +37,9 @@ final class Inbox {
     notifyAll();
   }
 
-  /// @return null if none comes in time
+  /// Removes and returns the oldest message that matches a filter, and waits for one if necessary.
+  ///
+  /// @return The message, or null if none arrives in time.
   synchronized @Nullable Message take(String filter, Duration within) {
     String problem =
         filter.startsWith("$") && !filter.startsWith(EVENTS)
@@ -72,12 +75,13 @@ final class Inbox {
     }
   }
 
-  /// Whether [#take] has lately returned such a message.
+  /// Returns whether one of the messages that [#take] returned recently matches a filter.
   synchronized boolean hasTaken(String filter) {
     return takenTopics.stream().anyMatch(topic -> Topics.matches(filter, topic));
   }
 
-  /// For the message of a failure; empty if all is well.
+  /// Returns a sentence about discarded messages for an assertion error, or an empty string if none
+  /// were discarded.
   synchronized String note() {
     return forgotten == 0
         ? ""

@@ -32,11 +32,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes of a test, with their ports and folders.
+/// The nodes of a test, with their ports and data directories.
 ///
-/// Owner: the thread of the test starts and stops them. Any thread may read.
+/// Owner: the test's thread starts and stops the nodes. Any thread may look them up.
 final class Nodes {
-  /// Below the ports that systems give to outgoing connections, so that none takes one meanwhile.
+  /// The range lies below the ephemeral ports, so that no outgoing connection takes a chosen port
+  /// before the node binds it.
   private static final int PORTS_FROM = 10_000;
 
   private static final int PORTS_BELOW = 30_000;
@@ -67,7 +68,7 @@ final class Nodes {
     return "node-" + index;
   }
 
-  /// For a member of a cluster. The port for its log is free as well.
+  /// Chooses a free cluster port for a member, such that the port for its log is free too.
   private int freePort() {
     IOException last = null;
     for (int attempt = 0; attempt < 1_000; attempt++) {
@@ -93,7 +94,8 @@ final class Nodes {
     return byIndex.values().stream().filter(Relais::isRunning);
   }
 
-  /// At the same time, because each node of a cluster waits for a majority.
+  /// Starts the nodes that are not running. They start concurrently, because each node of a cluster
+  /// waits for a majority.
   void startStopped() {
     List<Callable<Relais>> starts =
         IntStream.range(0, count)
@@ -117,7 +119,7 @@ final class Nodes {
           next.get();
         }
       } finally {
-        threads.shutdownNow(); // the others would wait for one that has failed
+        threads.shutdownNow(); // the other nodes would keep waiting for a failed node
       }
     } catch (ExecutionException e) {
       throw e.getCause() instanceof RuntimeException cause

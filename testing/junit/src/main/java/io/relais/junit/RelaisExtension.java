@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Gives a test an MQTT broker, or a cluster.
+/// A JUnit extension that runs an MQTT broker or a three-node cluster in the test's JVM.
 ///
 /// ```java
 /// @RegisterExtension final RelaisExtension relais = RelaisExtension.broker();
@@ -33,10 +33,34 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// }
 /// ```
 ///
-/// In an instance field, each test gets a new broker. In a static field, the tests of a class share
-/// one, and must not run in parallel; nodes that a test has killed start again before the next one.
-/// If it is inherited by tests of Spring, whose contexts outlive a class, it runs until all tests
-/// have ended. Nodes are numbered from 0.
+/// Nodes are numbered from 0, and a single broker is node 0.
+///
+/// # Lifecycle
+///
+/// The broker starts before the first test, or earlier if it is used earlier, for example in a
+/// Spring `@DynamicPropertySource` method. When it stops depends on the field that holds the
+/// extension:
+///
+/// - With an instance field, each test gets a new broker.
+/// - With a static field or the `PER_CLASS` lifecycle, the tests of a class share one broker.
+///   Retained messages and sessions carry over to the next test, and killed nodes are started again
+///   before it.
+/// - If Spring tests inherit the field from a base class, the broker runs until all tests have
+///   finished, because Spring reuses its contexts across test classes.
+///
+/// After the broker has stopped, its temporary data is deleted, and methods that need the broker
+/// throw an [IllegalStateException].
+///
+/// # Threads
+///
+/// Tests that share a broker must not run in parallel. Configure the extension, and start or stop
+/// nodes, only on the test's thread. Any thread may publish and wait for messages.
+///
+/// # Failures
+///
+/// If a wait times out, the method throws an [AssertionError] with a report of the broker's state:
+/// which clients are connected and subscribed, what was refused and by which rule, and what was
+/// published to other topics.
 public final class RelaisExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -47,7 +71,7 @@ public final class RelaisExtension
   private final Inbox inbox = new Inbox();
   private boolean isOnDisk;
   private Duration timeout = TIMEOUT;
-  private @Nullable ExtensionContext owner; // with which it stops
+  private @Nullable ExtensionContext owner; // the broker stops when this context ends
   private volatile boolean hasStopped;
   private volatile @Nullable Nodes nodes;
 
@@ -56,30 +80,41 @@ public final class RelaisExtension
     this.isOnDisk = count > 1;
   }
 
-  /// One broker, in memory, on a free port.
+  /// Returns an extension that runs one in-memory broker on a free port of 127.0.0.1.
   public static RelaisExtension broker() {
     return new RelaisExtension(1);
   }
 
-  /// A cluster of three nodes, in temporary folders. Needs `io.relais:relais-raft`.
+  /// Returns an extension that runs a cluster of three nodes, with their data in temporary
+  /// directories. This requires the dependency `io.relais:relais-raft`.
   public static RelaisExtension cluster() {
     return new RelaisExtension(3);
   }
 
-  /// Keeps the data in a temporary folder, so that it survives [#restart]. Needs
-  /// `io.relais:relais-rocksdb`.
+  /// Stores the broker's data in a temporary directory, so that it survives [#restart]. Call this
+  /// method before the broker starts. It requires the dependency `io.relais:relais-rocksdb`.
+  ///
+  /// @return This extension.
   public RelaisExtension onDisk() {
     isOnDisk = true;
     return this;
   }
 
-  /// Changes the settings of each node, from its next start on.
+  /// Adds a change to the settings of each node. A node that is already running gets the change at
+  /// its next start.
+  ///
+  /// @param change Modifies a node's builder. It is called each time a node starts, after the
+  ///   changes that were added earlier. The nodes of a cluster start concurrently.
+  /// @return This extension.
   public RelaisExtension configure(Consumer<RelaisBuilder> change) {
     settings.add(change);
     return this;
   }
 
-  /// How long the methods `await...` wait. The default is 10 seconds.
+  /// Sets how long [#awaitMessage(String)], [#awaitClient] and [#awaitSubscriber] wait. The default
+  /// is 10 seconds.
+  ///
+  /// @return This extension.
   public RelaisExtension timeout(Duration time) {
     timeout = time;
     return this;
@@ -87,27 +122,32 @@ public final class RelaisExtension
 
   // ---- the broker
 
-  /// The address of node 0, like `tcp://127.0.0.1:40321`. It stays the same after a restart.
+  /// Returns the URI of node 0, such as `tcp://127.0.0.1:40321`. It stays the same after a restart.
   public URI uri() {
     return node(0).uri();
   }
 
-  /// The port of [#uri].
+  /// Returns the port of [#uri].
   public int port() {
     return node(0).port();
   }
 
-  /// The addresses of all nodes.
+  /// Returns the URIs of all nodes in order, including killed nodes.
   public List<URI> uris() {
     return IntStream.range(0, count).mapToObj(index -> node(index).uri()).toList();
   }
 
-  /// A node itself. After a restart, it is another object.
+  /// Returns the embedded broker of a node. A restart creates a new broker, so call this method
+  /// again afterwards.
+  ///
+  /// @param index The number of the node: 0 for a single broker, or 0 to 2 in a cluster.
+  /// @throws IndexOutOfBoundsException If there is no such node.
   public Relais node(int index) {
     return nodes().get(index);
   }
 
-  /// Spring can ask for the port before JUnit has called this extension.
+  /// Starts the nodes on first use, because Spring can request the port before JUnit has called
+  /// this extension.
   private Nodes nodes() {
     Nodes now = nodes;
     if (now == null && hasStopped) {
@@ -117,12 +157,18 @@ public final class RelaisExtension
     return now == null ? start() : now;
   }
 
-  /// Publishes a text with QoS 1.
+  /// Publishes a string with QoS 1, like [#publish(Message)].
+  ///
+  /// @param topic The topic name.
+  /// @param text The payload, which is encoded as UTF-8.
   public void publish(String topic, String text) {
     publish(Message.of(topic, text).withQos(1));
   }
 
-  /// Publishes on the first node that runs.
+  /// Publishes a message on the first running node, and blocks until that node has handled it.
+  /// Access rules and interceptors do not apply.
+  ///
+  /// @throws IllegalStateException If no node is running, or the node refuses the message.
   public void publish(Message message) {
     nodes()
         .running()
@@ -133,15 +179,28 @@ public final class RelaisExtension
 
   // ---- waiting
 
-  /// Takes the oldest message of this test that matches a topic filter, or waits for one. So each
-  /// message is returned once, also if it came before this call.
+  /// Returns the oldest message of the current test that matches a topic filter, and waits up to
+  /// the [#timeout(Duration)] if there is none yet.
   ///
-  /// @param filter of the topics that begin with `$`, only `$events/...` is recorded
-  /// @throws AssertionError if none comes, with the reasons that the broker knows
+  /// Each message is returned only once. This includes messages that arrived before the call, and
+  /// those sent with [#publish(Message)]. The extension keeps up to 64 MiB of messages that have
+  /// not been returned, and discards the oldest ones beyond that.
+  ///
+  /// @param filter An MQTT topic filter. Of the topics that start with `$`, only those below
+  ///   `$events/` are recorded.
+  /// @throws AssertionError If no message arrives in time. The error lists the possible reasons
+  ///   that the broker knows of.
+  /// @throws IllegalArgumentException If the filter is invalid, or selects topics that are not
+  ///   recorded.
   public Message awaitMessage(String filter) {
     return awaitMessage(filter, timeout);
   }
 
+  /// Waits for a message like [#awaitMessage(String)], with another timeout.
+  ///
+  /// @param filter An MQTT topic filter.
+  /// @param within The maximum time to wait.
+  /// @throws AssertionError If no message arrives in time.
   public Message awaitMessage(String filter, Duration within) {
     Message message = inbox.take(filter, within);
     if (message == null) {
@@ -153,9 +212,13 @@ public final class RelaisExtension
     return message;
   }
 
-  /// Waits for the whole time.
+  /// Asserts that no message matches a topic filter. If the assertion holds, this method blocks for
+  /// the whole duration.
   ///
-  /// @throws AssertionError if [#awaitMessage] would return a message
+  /// @param filter An MQTT topic filter.
+  /// @param during How long to watch for messages.
+  /// @throws AssertionError If [#awaitMessage(String)] would return a message, even one that
+  ///   arrived before this call.
   public void expectNoMessage(String filter, Duration during) {
     Message message = inbox.take(filter, during);
     if (message != null) {
@@ -166,6 +229,8 @@ public final class RelaisExtension
   }
 
   /// Waits until a client is connected to any node.
+  ///
+  /// @throws AssertionError If the client is not connected within the [#timeout(Duration)].
   public void awaitClient(String clientId) {
     await(
         "The client '%s' did not connect".formatted(clientId),
@@ -173,8 +238,12 @@ public final class RelaisExtension
         node -> node.clients().contains(clientId));
   }
 
-  /// Waits until a session has a subscription that matches a topic, also one that is away. Call it
-  /// before you publish to a program that has just started.
+  /// Waits until a session has a subscription that matches a topic. The persistent session of an
+  /// offline client also counts. Call this method before you publish to an application that has
+  /// just started.
+  ///
+  /// @param topic A topic name, without wildcards.
+  /// @throws AssertionError If there is no such subscription within the [#timeout(Duration)].
   public void awaitSubscriber(String topic) {
     await(
         "No client subscribed to '%s'".formatted(topic),
@@ -207,35 +276,40 @@ public final class RelaisExtension
 
   // ---- faults
 
-  /// Closes the connection of a client without a word, as a bad network would. Its will is
-  /// published.
+  /// Closes a client's connection without sending DISCONNECT, as a network failure would. The
+  /// client's will message is published.
   ///
-  /// @throws AssertionError if it is not connected
+  /// @throws AssertionError If the client is not connected.
   public void drop(String clientId) {
     if (nodes().running().noneMatch(node -> node.drop(clientId))) {
       throw failure("The client '%s' is not connected.".formatted(clientId), "#");
     }
   }
 
-  /// Stops all nodes, and starts them again on the same ports. A broker in memory forgets
-  /// everything, see [#onDisk].
+  /// Stops all nodes, and starts them again on the same ports. An in-memory broker loses its
+  /// sessions and retained messages, so use [#onDisk] to keep them.
   public void restart() {
     nodes().stopAll();
     nodes().startStopped();
   }
 
-  /// Stops a node without telling its clients or the other nodes.
+  /// Stops a node without notifying its clients or the other nodes. The data that the node has
+  /// written is kept, so this simulates a crash but not a power failure.
+  ///
+  /// @param index The number of the node.
+  /// @see #startKilled
   public void kill(int index) {
     node(index).kill();
   }
 
-  /// Starts the nodes that were killed, on the same ports.
+  /// Starts the killed nodes again on the same ports, and waits until they are running.
   public void startKilled() {
     nodes().startStopped();
   }
 
   // ---- for JUnit
 
+  /// Called by JUnit to start a broker that the tests of a class share.
   @Override
   public void beforeAll(ExtensionContext context) {
     if (SpringTests.share(context.getRequiredTestClass(), this)) {
@@ -246,9 +320,11 @@ public final class RelaisExtension
     }
   }
 
+  /// Called by JUnit to start the nodes that are not running, and to discard the messages of the
+  /// previous test.
   @Override
   public void beforeEach(ExtensionContext context) {
-    if (owner != null) { // the last messages of the test before may still be on their way
+    if (owner != null) { // the previous test's last messages may still be in flight
       nodes().running().forEach(node -> node.awaitListeners(timeout));
       inbox.clear();
     }
@@ -260,7 +336,7 @@ public final class RelaisExtension
     try {
       start();
     } catch (UncheckedIOException e) {
-      // One that runs on for Spring may have the same fixed port.
+      // A broker that is kept running for Spring tests may be using the same fixed port.
       if (!SpringTests.of(context).stopAllBut(this)) {
         throw e;
       }
@@ -286,11 +362,13 @@ public final class RelaisExtension
     return now;
   }
 
+  /// Called by JUnit to stop the broker if it was started for this test alone.
   @Override
   public void afterEach(ExtensionContext context) {
     afterAll(context);
   }
 
+  /// Called by JUnit to stop the broker if it was started for this test class.
   @Override
   public void afterAll(ExtensionContext context) {
     if (owner != null && owner.getUniqueId().equals(context.getUniqueId())) {

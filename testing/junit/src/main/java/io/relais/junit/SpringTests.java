@@ -13,10 +13,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// The brokers that run until all tests have ended, because Spring keeps a context for later
-/// classes.
+/// Keeps brokers running until all tests have finished, because Spring caches a context for later
+/// test classes.
 ///
-/// Owner: the root context of JUnit. Any thread.
+/// Owner: JUnit's root context, which closes it. Any thread may use it.
 @SuppressWarnings("deprecation") // before 5.13, JUnit closes only a CloseableResource
 final class SpringTests implements ExtensionContext.Store.CloseableResource, AutoCloseable {
   private final Map<RelaisExtension, Runnable> stops = new ConcurrentHashMap<>();
@@ -29,7 +29,7 @@ final class SpringTests implements ExtensionContext.Store.CloseableResource, Aut
             .getOrComputeIfAbsent(SpringTests.class, key -> new SpringTests(), SpringTests.class));
   }
 
-  /// Whether a test of Spring has inherited this extension.
+  /// Returns whether a test class is a Spring test that inherits the extension from a supertype.
   static boolean share(Class<?> test, RelaisExtension extension) {
     return AnnotationSupport.findRepeatableAnnotations(test, ExtendWith.class).stream()
             .flatMap(one -> Stream.of(one.value()))
@@ -45,7 +45,10 @@ final class SpringTests implements ExtensionContext.Store.CloseableResource, Aut
     stops.put(extension, stop);
   }
 
-  /// @return whether there were others
+  /// Stops the brokers of all extensions except one.
+  ///
+  /// @param kept The extension that keeps running, or null to stop all.
+  /// @return Whether any other extension was running.
   boolean stopAllBut(@Nullable RelaisExtension kept) {
     List<RelaisExtension> others = stops.keySet().stream().filter(one -> one != kept).toList();
     others.forEach(one -> Optional.ofNullable(stops.remove(one)).ifPresent(Runnable::run));
