@@ -1,3 +1,4 @@
+/// A Spring Boot starter that runs an embedded MQTT broker as a bean.
 open module io.relais.spring {
   requires transitive io.relais.embedded;
   requires org.slf4j;

@@ -18,14 +18,15 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
-/// Lets clients in when the application is ready, and ends them before any of its beans stops. So
-/// no message is acknowledged while nobody listens.
+/// Admits clients when the application is ready, and disconnects them before any of its beans
+/// stops. The broker therefore acknowledges no message while the application is not listening.
 ///
-/// Owner: the context. Its timer also ends the wait.
+/// Owner: the application context. The timer thread can also admit the clients.
 final class ClientAdmission implements ApplicationListener<ApplicationEvent>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAdmission.class);
 
-  /// A runner may never return, or may wait for a client.
+  /// How long clients wait for the application's runners. The wait is limited because a runner may
+  /// never return, or may itself wait for a client.
   private static final long RUNNERS_SECONDS = 10;
 
   private static final long WARNING_SECONDS = 20;

@@ -13,7 +13,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/// The health and the metrics of the broker, if the application has the libraries for them.
+/// Registers the broker's health indicator and metrics, if the application has Actuator or
+/// Micrometer.
 final class Monitoring {
   private Monitoring() {}
 
@@ -48,7 +49,8 @@ final class Monitoring {
 
   @ConditionalOnClass(name = "io.micrometer.core.instrument.MeterRegistry")
   static final class OfMicrometer {
-    /// It finds the broker late, because an interceptor may need the registry.
+    /// Looks the broker up lazily to avoid a dependency cycle, because an interceptor bean may need
+    /// the meter registry.
     @Bean
     MeterBinder relaisMeters(ObjectProvider<Relais> brokers) {
       Map<String, ToLongFunction<Relais.Figures>> gauges =

@@ -16,8 +16,39 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
-/// Starts a [Relais] as a bean. It uses the beans that are an [Authenticator], [Authorizer],
-/// [Interceptor], [Plugin] or [RelaisCustomizer], in their order.
+/// Starts an embedded broker as a [Relais] bean, unless the application defines such a bean itself.
+///
+/// The broker uses all beans of the types [Authenticator], [Authorizer], [Interceptor], [Plugin]
+/// and [RelaisCustomizer], in Spring's bean order. These beans are created before the broker, so if
+/// one of them needs the broker, inject an `ObjectProvider<Relais>`.
+///
+/// # Properties
+///
+/// - `relais.enabled`: whether to start a broker. The default is true.
+/// - `relais.port`: the MQTT port on 127.0.0.1. The default is any free port.
+/// - `relais.listen`: a list of listener addresses, as for [RelaisBuilder#listen].
+/// - `relais.data`: the data directory. By default, all data is kept in memory.
+/// - `relais.dashboard-port`: the dashboard's port on 127.0.0.1. By default, the dashboard is off.
+/// - `relais.config-file`: the path of a Relais configuration file.
+/// - `relais.settings`: a map of any other settings, as for [RelaisBuilder#set].
+/// - `relais.open-early`: whether to serve clients while the application starts and stops. The
+///   default is false.
+///
+/// # Lifecycle
+///
+/// The broker binds its ports when its bean is created. If the broker cannot start, neither does
+/// the application. Clients wait until the application is ready, but for at most 10 seconds while
+/// its runners execute. At shutdown, clients are disconnected before the application's beans stop,
+/// and the application's listeners get up to 10 seconds to catch up. The broker therefore
+/// acknowledges no message while the application is not listening.
+///
+/// If a bean connects to this broker during startup, set `relais.open-early` to true. The
+/// application's listeners can then miss messages.
+///
+/// # Monitoring
+///
+/// If Actuator is on the class path, the starter adds the `relais` health indicator. If Micrometer
+/// is, it adds the metrics `relais.clients`, `relais.sessions` and `relais.messages.*`.
 @AutoConfiguration
 @ConditionalOnProperty(name = "relais.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(RelaisProperties.class)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/// The properties below `relais`. `spring-configuration-metadata.json` describes them.
+/// The `relais.*` properties. Their descriptions are in `spring-configuration-metadata.json`.
 @ConfigurationProperties(prefix = "relais", ignoreUnknownFields = false)
 record RelaisProperties(
     @Nullable Boolean enabled,
