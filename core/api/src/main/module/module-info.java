@@ -1,4 +1,7 @@
-// The jar of 1.0.0 had this name, as an automatic module.
+// The name is the automatic module name of the 1.0.0 jar, so that programs written for earlier
+// releases keep working.
+
+/// The requests and responses of the Relais REST API as records, and a client for that API.
 open module relais.api {
   requires transitive java.net.http;
   requires transitive tools.jackson.databind;

@@ -38,15 +38,33 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 
-/// Calls the API of a node.
+/// A blocking client for the REST API of a Relais node.
 ///
-/// Owner: any thread, once it has a token.
+/// Authenticate with [#signIn] or [#withToken], send requests with
+/// [#call(String,String,Object,Class)], and close the client when you are done.
+///
+/// # Threads
+///
+/// Set the token before you share the client between threads. After that, the client is
+/// thread-safe.
+///
+/// # Failures
+///
+/// A response with a status code of 300 or higher causes an [ApiFailure], which is unchecked. An
+/// [IOException] means that the node could not be reached, did not respond in time, or that the
+/// thread was interrupted. The messages of both exceptions are suitable for showing to a user.
+/// Retrying a failed request is up to the caller.
+///
+/// Connecting times out after 10 seconds. A `call` waits 60 seconds for its response by default,
+/// see [#withPatience].
 public final class ApiClient implements AutoCloseable {
-  /// In a cluster, this header names the node that has received the request.
+  /// The response header that names the node that received the request. Only nodes of a cluster
+  /// send it.
   public static final String NODE_HEADER = "Relais-Node";
 
-  /// This header lists the declared entries that a request has changed, like `users/ann,
-  /// users/bob`. The names are percent-encoded. A list that is too long ends with `...`.
+  /// The response header that lists the declared entries that a request has changed, such as
+  /// `users/ann, users/bob`. Declared entries are those that `relais ctl apply` manages. The names
+  /// are percent-encoded, and a list that is too long ends with `...`.
   public static final String DECLARED_HEADER = "Relais-Declared";
 
   private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
@@ -62,13 +80,19 @@ public final class ApiClient implements AutoCloseable {
   private final Set<String> missing = new ConcurrentSkipListSet<>();
   private final Set<String> changedDeclaredEntries = new CopyOnWriteArraySet<>();
 
-  /// @param base like `http://127.0.0.1:18083`
+  /// Creates a client that uses the JDK's default trust store for HTTPS. It connects at its first
+  /// request.
+  ///
+  /// @param base The URL of the node, such as `http://127.0.0.1:18083`.
   public ApiClient(URI base) {
     this(base, null);
   }
 
-  /// @param base like `https://node1.example.com:18083`
-  /// @param trust whom to believe to be the node; null: what Java trusts
+  /// Creates a client with its own TLS context. It connects at its first request.
+  ///
+  /// @param base The URL of the node, such as `https://node1.example.com:18083`.
+  /// @param trust The TLS context that verifies the node's certificate, or null to use the JDK's
+  ///   default trust store.
   public ApiClient(URI base, @Nullable SSLContext trust) {
     this.base = base;
     HttpClient.Builder builder =
@@ -83,8 +107,8 @@ public final class ApiClient implements AutoCloseable {
     this.http = builder.build();
   }
 
-  /// Java's client would otherwise read all trusted certificates, even for plain HTTP. This context
-  /// is not initialized, so it refuses any use.
+  /// Returns a placeholder context for plain HTTP. Without one, the JDK's client would load all
+  /// trusted certificates. The context is not initialized, so any use of it fails.
   private static SSLContext unusedContext() {
     try {
       return SSLContext.getInstance("TLS");
@@ -93,40 +117,55 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// @param said a session's token, or a key
+  /// Sets the bearer token for all further requests.
+  ///
+  /// @param said A session token or an API key.
+  /// @return This client.
   public ApiClient withToken(String said) {
     token = said;
     return this;
   }
 
-  /// Sets how long a call waits for its answer. This does not apply to files and events.
+  /// Sets how long the `call` methods wait for a response. The default is 60 seconds. The timeout
+  /// does not apply to uploads, downloads or [#listen].
+  ///
+  /// @param time The timeout, which must be positive.
+  /// @return This client.
   public ApiClient withPatience(Duration time) {
     timeout = time;
     return this;
   }
 
-  /// @param name the only node of the cluster that calls ask from now on; null: all nodes
+  /// Restricts all further requests to one node of a cluster, by adding the `node` query parameter.
+  ///
+  /// @param name The name of the node, or null to query all nodes, which is the default.
   public void askOnly(@Nullable String name) {
     node = name;
   }
 
-  /// Whether the last answer came from a cluster.
+  /// Returns whether the response to the most recent successful `call` came from a node of a
+  /// cluster. The result is false before the first call.
   public boolean isCluster() {
     return cluster;
   }
 
-  /// The nodes that were missing in any answer so far.
+  /// Returns the sorted names of the cluster nodes that any response so far has reported as
+  /// unreachable. Those responses lack the data of these nodes.
   public List<String> missing() {
     return List.copyOf(missing);
   }
 
-  /// The declared entries that the requests so far have changed, like `users/ann`. The next `relais
-  /// ctl apply` will undo those changes.
+  /// Returns the declared entries that this client's requests have changed so far, such as
+  /// `users/ann`. The next `relais ctl apply` will undo those changes.
   public List<String> changedDeclaredEntries() {
     return List.copyOf(changedDeclaredEntries);
   }
 
-  /// Signs in; calls have the session's token from now on.
+  /// Signs in with a dashboard account, and uses the session's token for all further requests.
+  ///
+  /// @return The new session.
+  /// @throws ApiFailure If the node refuses the sign-in.
+  /// @throws IOException If the node cannot be reached.
   public Session signIn(String username, String password) throws IOException {
     Session session =
         call("POST", "/api/v1/session", new Credentials(username, password), Session.class);
@@ -134,7 +173,18 @@ public final class ApiClient implements AutoCloseable {
     return session;
   }
 
-  /// @param path with its query, encoded: see [#path]
+  /// Sends a request, and converts the JSON response to an object. Unknown fields in the response
+  /// are ignored, because a newer node may send additional fields.
+  ///
+  /// @param <T> The type of the response.
+  /// @param method The HTTP method, such as `GET`.
+  /// @param path The percent-encoded path and query, starting with `/api/v1/`. Build it with
+  ///   [#path].
+  /// @param body The object to send as JSON, or null for a request without a body.
+  /// @param result The class of the response, usually a record of this package.
+  /// @return The converted response.
+  /// @throws ApiFailure If the node responds with an error, or without a body.
+  /// @throws IOException If the node cannot be reached, or does not respond in time.
   public <T> T call(String method, String path, @Nullable Object body, Class<T> result)
       throws IOException {
     JsonNode answer = call(method, path, body);
@@ -148,9 +198,14 @@ public final class ApiClient implements AutoCloseable {
         .treeToValue(answer, result);
   }
 
-  /// @return null: the call gives nothing
-  /// @throws ApiFailure if the node refuses
-  /// @throws IOException with a sentence, if it cannot be reached
+  /// Sends a request, and returns the response as a JSON tree.
+  ///
+  /// @param method The HTTP method, such as `GET`.
+  /// @param path The percent-encoded path and query. Build it with [#path].
+  /// @param body The object to send as JSON, or null for a request without a body.
+  /// @return The response, or null if it has no body.
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the node cannot be reached, or does not respond in time.
   public @Nullable JsonNode call(String method, String path, @Nullable Object body)
       throws IOException {
     HttpResponse<byte[]> response =
@@ -167,14 +222,29 @@ public final class ApiClient implements AutoCloseable {
     return answer;
   }
 
-  /// Sends a file as it is.
+  /// Sends bytes unchanged as the request body. The timeout is five minutes, plus one second per 32
+  /// KiB.
   ///
-  /// @throws ApiFailure if the node refuses, or gives no answer
+  /// @param method The HTTP method, such as `POST`.
+  /// @param path The percent-encoded path and query.
+  /// @param file The content to send.
+  /// @return The JSON response, which is a missing node if the response has no body.
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the node cannot be reached, or does not respond in time.
   public JsonNode send(String method, String path, byte[] file) throws IOException {
     return upload(method, path, BodyPublishers.ofByteArray(file));
   }
 
-  /// The same for a file of any size.
+  /// Streams a file of any size as the request body. The timeout is five minutes, plus one second
+  /// per 32 KiB.
+  ///
+  /// @param method The HTTP method, such as `POST`.
+  /// @param path The percent-encoded path and query.
+  /// @param file The file to send.
+  /// @return The JSON response, which is a missing node if the response has no body.
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the file cannot be read, or the node cannot be reached or does not
+  ///   respond in time.
   public JsonNode upload(String method, String path, Path file) throws IOException {
     return upload(method, path, BodyPublishers.ofFile(file));
   }
@@ -257,7 +327,12 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// A node from before 1.1.0 reports none, and its backups need no key.
+  /// Returns the status of the node's stored secrets. A node older than 1.1.0 lacks this endpoint.
+  /// For such a node, the result lists no secrets, and says that its backups need no separate
+  /// encryption key.
+  ///
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the node cannot be reached.
   public StoredSecrets storedSecrets() throws IOException {
     try {
       return call("GET", "/api/v1/store/secrets", null, StoredSecrets.class);
@@ -269,11 +344,29 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// Writes what a call gives into a file, which is there only if all of it came.
+  /// Sends a GET request, and saves the response to a file, like
+  /// [#download(String,String,Object,Path)].
+  ///
+  /// @param path The percent-encoded path and query.
+  /// @param file The file to create or replace.
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the download fails, or the file cannot be written.
   public void download(String path, Path file) throws IOException {
     download("GET", path, null, file);
   }
 
+  /// Sends a request, and saves the response to a file. There is no timeout for the response.
+  ///
+  /// The file is created or replaced only when the download is complete. Until then, the data goes
+  /// to a file with the suffix `.part`. On POSIX file systems, only the owner can read the file. If
+  /// the path is a pipe or a device, the data is written to it directly.
+  ///
+  /// @param method The HTTP method.
+  /// @param path The percent-encoded path and query.
+  /// @param json The object to send as JSON, or null for a request without a body.
+  /// @param file The file to create or replace.
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the download fails, or the file cannot be written.
   public void download(String method, String path, @Nullable Object json, Path file)
       throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file)) { // a pipe or a device
@@ -294,7 +387,14 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// The same into a stream, which stays open.
+  /// Sends a request, and copies the response to a stream. There is no timeout for the response.
+  ///
+  /// @param method The HTTP method.
+  /// @param path The percent-encoded path and query.
+  /// @param json The object to send as JSON, or null for a request without a body.
+  /// @param to Receives the response body. This method does not close the stream.
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the download fails. The stream may have received part of the body.
   public void downloadTo(String method, String path, @Nullable Object json, OutputStream to)
       throws IOException {
     HttpResponse<InputStream> response =
@@ -309,7 +409,8 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// For its owner alone, where the system knows owners: a backup has hashes of passwords.
+  /// Creates a file that only its owner can access, if the file system has POSIX permissions. A
+  /// backup contains password hashes.
   private static OutputStream createPrivate(Path file) throws IOException {
     Files.deleteIfExists(file);
     if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
@@ -319,9 +420,16 @@ public final class ApiClient implements AutoCloseable {
     return Files.newOutputStream(file);
   }
 
-  /// Reads server-sent events until the node ends them, or the thread is interrupted.
+  /// Reads server-sent events, and blocks until the node ends the stream or the thread is
+  /// interrupted. This method does not reconnect.
   ///
-  /// @param event gets the kind and the JSON of each
+  /// @param path The percent-encoded path and query of an event stream.
+  /// @param event Receives the type and the JSON data of each event, on the calling thread. The
+  ///   type is `message` if the event has none. If the consumer throws, the stream is closed and
+  ///   the exception propagates.
+  /// @throws ApiFailure If the node responds with an error.
+  /// @throws IOException If the node cannot be reached, the connection fails, or the thread is
+  ///   interrupted.
   public void listen(String path, BiConsumer<String, String> event) throws IOException {
     HttpResponse<InputStream> response =
         send(request("GET", path, null).build(), BodyHandlers.ofInputStream());
@@ -342,9 +450,12 @@ public final class ApiClient implements AutoCloseable {
     }
   }
 
-  /// A path with values in it, encoded, and a query of those that are there.
+  /// Builds a percent-encoded path and query. For example, `path("/api/v1/clients/{}", Map.of(),
+  /// "a/b")` returns `/api/v1/clients/a%2Fb`.
   ///
-  /// @param template like `/api/v1/clients/{}`
+  /// @param template The path, with `{}` as the placeholder for each value.
+  /// @param query The query parameters. Entries with a null value are omitted.
+  /// @param values The values for the placeholders, in order.
   public static String path(
       String template, Map<String, ? extends @Nullable Object> query, String... values) {
     String path = template;
@@ -369,6 +480,8 @@ public final class ApiClient implements AutoCloseable {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
+  /// Closes the client's connections, and aborts requests in progress. This does not revoke the
+  /// session's token.
   @Override
   public void close() {
     http.shutdownNow();

@@ -2,7 +2,9 @@ package io.relais.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// A call that the node did not answer as asked. The message is a sentence for a person.
+/// Thrown by [ApiClient] if a node responds with an error status, or without the expected body. The
+/// message is suitable for showing to a user. If the node cannot be reached at all, the client
+/// throws a [java.io.IOException] instead.
 public final class ApiFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
   private final transient @Nullable Problem problem;
@@ -25,7 +27,9 @@ public final class ApiFailure extends RuntimeException {
     return new ApiFailure(message.toString(), problem);
   }
 
-  /// What the node said; null: it said nothing that could be read.
+  /// Returns the error details from the node, including the HTTP status code.
+  ///
+  /// @return The details, or null if the response contained none that could be parsed.
   public @Nullable Problem problem() {
     return problem;
   }
