@@ -38,33 +38,17 @@ final class ApiLoad {
 
   private static final int VISITORS = 8; // that log in, one time after another
 
-  record Asked(
-      int stored, int connected, int rounds, double seconds, double warmSeconds, boolean help) {
+  record Asked(int stored, int connected, int rounds, double seconds, double warmSeconds) {
     static Asked parse(List<String> words) {
-      int stored = 100_000;
-      int connected = 10_000;
-      int rounds = 5;
-      double seconds = 5;
-      double warmSeconds = 10;
-      boolean help = false;
-      for (int at = 0; at < words.size(); at++) {
-        String option = words.get(at);
-        switch (option) {
-          case "--help", "-h" -> help = true;
-          case "--stored" -> stored = whole(option, Options.value(words, ++at), 1_000_000);
-          case "--connected" -> connected = whole(option, Options.value(words, ++at), 18_000);
-          case "--rounds" -> rounds = whole(option, Options.value(words, ++at), 100);
-          case "--seconds" ->
-              seconds = Options.number(option, Options.value(words, ++at), 0.5, 600);
-          case "--warm" -> warmSeconds = Options.number(option, Options.value(words, ++at), 0, 600);
-          default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-        }
-      }
-      return new Asked(stored, connected, rounds, seconds, warmSeconds, help);
-    }
-
-    private static int whole(String option, String value, int most) {
-      return (int) Options.number(option, value, 1, most);
+      return CommandLine.parse(
+          words,
+          line ->
+              new Asked(
+                  line.integer("--stored", 100_000, 1, 1_000_000),
+                  line.integer("--connected", 10_000, 1, 18_000),
+                  line.integer("--rounds", 5, 1, 100),
+                  line.decimal("--seconds", 5, 0.5, 600),
+                  line.decimal("--warm", 10, 0, 600)));
     }
   }
 
@@ -81,15 +65,10 @@ final class ApiLoad {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/api",
+        USAGE,
         args,
-        (root, options, children) -> {
-          Asked asked = Asked.parse(options);
-          if (asked.help()) {
-            System.out.print(USAGE);
-            return 0;
-          }
-          return new ApiLoad(new Bench(root, children), asked).measure();
-        });
+        (root, options, children) ->
+            new ApiLoad(new Bench(root, children), Asked.parse(options)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {

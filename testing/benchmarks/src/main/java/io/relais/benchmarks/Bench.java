@@ -76,7 +76,7 @@ record Bench(Path root, Children children) {
       case "floor" -> new Floor(java(), root.resolve("testing/benchmarks/target/floor"));
       default ->
           throw new UsageError(
-              "no broker is called '%s'; there are %s"
+              "--brokers: no broker is called '%s'; there are %s"
                   .formatted(name, String.join(", ", SIDE_BY_SIDE)));
     };
   }
@@ -105,7 +105,7 @@ record Bench(Path root, Children children) {
               "50, which no setting raises");
       default ->
           throw new UsageError(
-              "no broker that stores is called '%s'; there are relais, mosquitto, hivemq"
+              "--brokers: no broker that stores is called '%s'; there are relais, mosquitto, hivemq"
                   .formatted(name));
     };
   }

@@ -15,8 +15,7 @@ record CellOptions(
     int staySeconds,
     int outageSeconds,
     int seed,
-    boolean timeline,
-    boolean help) {
+    boolean timeline) {
   static final String USAGE =
       """
       testing/benchmarks/cells [OPTION]...
@@ -40,52 +39,20 @@ record CellOptions(
       """;
 
   static CellOptions parse(List<String> words) {
-    int clients = 10_000_000;
-    int cells = 20;
-    int sites = 20_000;
-    double skew = 1;
-    int reportSeconds = 60;
-    int backEnds = 3;
-    int commands = 10_000;
-    int staySeconds = 3600;
-    int outageSeconds = 120;
-    int seed = 1;
-    boolean timeline = false;
-    boolean help = false;
-    for (int at = 0; at < words.size(); at++) {
-      String option = words.get(at);
-      switch (option) {
-        case "--timeline" -> timeline = true;
-        case "--help", "-h" -> help = true;
-        case "--clients" -> clients = whole(words, ++at, 10_000, 20_000_000);
-        case "--cells" -> cells = whole(words, ++at, 2, 200);
-        case "--sites" -> sites = whole(words, ++at, 1, 100_000);
-        case "--skew" -> skew = Options.number(option, Options.value(words, ++at), 0, 3);
-        case "--report-seconds" -> reportSeconds = whole(words, ++at, 1, 86_400);
-        case "--back-ends" -> backEnds = whole(words, ++at, 1, 100);
-        case "--commands" -> commands = whole(words, ++at, 1, 10_000_000);
-        case "--stay-seconds" -> staySeconds = whole(words, ++at, 60, 1_000_000);
-        case "--outage-seconds" -> outageSeconds = whole(words, ++at, 1, 3600);
-        case "--seed" -> seed = whole(words, ++at, 0, Integer.MAX_VALUE);
-        default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-      }
-    }
-    return new CellOptions(
-        clients,
-        cells,
-        sites,
-        skew,
-        reportSeconds,
-        backEnds,
-        commands,
-        staySeconds,
-        outageSeconds,
-        seed,
-        timeline,
-        help);
-  }
-
-  private static int whole(List<String> words, int at, int min, int max) {
-    return (int) Options.number(words.get(at - 1), Options.value(words, at), min, max);
+    return CommandLine.parse(
+        words,
+        line ->
+            new CellOptions(
+                line.integer("--clients", 10_000_000, 10_000, 20_000_000),
+                line.integer("--cells", 20, 2, 200),
+                line.integer("--sites", 20_000, 1, 100_000),
+                line.decimal("--skew", 1, 0, 3),
+                line.integer("--report-seconds", 60, 1, 86_400),
+                line.integer("--back-ends", 3, 1, 100),
+                line.integer("--commands", 10_000, 1, 10_000_000),
+                line.integer("--stay-seconds", 3600, 60, 1_000_000),
+                line.integer("--outage-seconds", 120, 1, 3600),
+                line.integer("--seed", 1, 0, Integer.MAX_VALUE),
+                line.flag("--timeline")));
   }
 }

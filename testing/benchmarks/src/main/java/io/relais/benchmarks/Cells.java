@@ -64,10 +64,10 @@ final class Cells {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/cells",
+        CellOptions.USAGE,
         args,
         (root, words, children) -> {
-          CellOptions options = CellOptions.parse(words);
-          System.out.print(options.help() ? CellOptions.USAGE : report(options));
+          System.out.print(report(CellOptions.parse(words)));
           return 0;
         });
   }

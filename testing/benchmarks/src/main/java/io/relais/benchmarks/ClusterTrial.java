@@ -43,34 +43,19 @@ record ClusterTrial(
       """;
 
   public static void main(String[] args) throws InterruptedException {
-    Program.run("testing/benchmarks/rabbitmq", args, ClusterTrial::besideRabbitMq);
+    Program.run("testing/benchmarks/rabbitmq", USAGE, args, ClusterTrial::besideRabbitMq);
   }
 
   private static int besideRabbitMq(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
-    if (words.contains("--help") || words.contains("-h")) {
-      System.out.print(USAGE);
-      return 0;
-    }
-    int rounds = 3;
-    List<String> parts = PARTS;
-    double seconds = 6;
-    double warmSeconds = 20;
-    int messages = 5_000;
-    int devices = 3_000;
-    for (int at = 0; at < words.size(); at += 2) {
-      String option = words.get(at);
-      String value = Options.value(words, at + 1);
-      switch (option) {
-        case "--rounds" -> rounds = (int) Options.number(option, value, 1, 100);
-        case "--seconds" -> seconds = Options.number(option, value, 0.5, 300);
-        case "--warm" -> warmSeconds = Options.number(option, value, 0, 300);
-        case "--devices" -> devices = (int) Options.number(option, value, 10, 19_000);
-        case "--messages" -> messages = (int) Options.number(option, value, 1, 100_000);
-        case "--only" -> parts = Options.someOf(option, value, ALL_PARTS);
-        default -> throw new UsageError("unknown option '" + option + "'");
-      }
-    }
+    var line = new CommandLine(words);
+    int rounds = line.integer("--rounds", 3, 1, 100);
+    List<String> parts = line.someOf("--only", PARTS, ALL_PARTS);
+    double seconds = line.decimal("--seconds", 6, 0.5, 300);
+    double warmSeconds = line.decimal("--warm", 20, 0, 300);
+    int messages = line.integer("--messages", 5_000, 1, 100_000);
+    int devices = line.integer("--devices", 3_000, 10, 19_000);
+    line.rejectUnknown();
     var bench = new Bench(root, children);
     var comparison = new Comparison(bench.broker("relais"), RabbitMq.onPath());
     var trial = new ClusterTrial(bench, parts, seconds, warmSeconds, messages, devices);

@@ -61,27 +61,16 @@ final class Clustered {
   }
 
   public static void main(String[] args) throws InterruptedException {
-    Program.run("testing/benchmarks/cluster", args, Clustered::run);
+    Program.run("testing/benchmarks/cluster", USAGE, args, Clustered::run);
   }
 
   private static int run(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
-    int seconds = 10;
-    int kills = 6;
-    List<String> parts = PARTS;
-    for (int at = 0; at < words.size(); at += 2) {
-      String value = at + 1 == words.size() ? "" : words.get(at + 1);
-      switch (words.get(at)) {
-        case "--help", "-h" -> {
-          System.out.print(USAGE);
-          return 0;
-        }
-        case "--seconds" -> seconds = number(value);
-        case "--kills" -> kills = number(value);
-        case "--only" -> parts = Options.someOf("--only", value, PARTS);
-        default -> throw new UsageError("unknown option '" + words.get(at) + "'");
-      }
-    }
+    var line = new CommandLine(words);
+    int seconds = line.integer("--seconds", 10, 1, 99);
+    int kills = line.integer("--kills", 6, 1, 99);
+    List<String> parts = line.someOf("--only", PARTS, PARTS);
+    line.rejectUnknown();
     var bench = new Bench(root, children);
     Machine machine = Machine.here(root, children);
     Launched relais =
@@ -92,13 +81,6 @@ final class Clustered {
     }
     System.out.print(machine.text());
     return 0;
-  }
-
-  private static int number(String text) {
-    if (!text.matches("[1-9]\\d?")) {
-      throw new UsageError("--seconds and --kills need a number from 1 to 99");
-    }
-    return Integer.parseInt(text);
   }
 
   private void measure(List<String> parts, int seconds, int kills)

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// `testing/benchmarks/dashboard`: how soon the dashboard is there on a fresh profile, what its
@@ -80,44 +80,24 @@ final class DashboardLoad {
     }
   }
 
-  record Asked(Set<Part> parts, int rounds, int minutes, int sessions, boolean help) {
+  record Asked(Set<Part> parts, int rounds, int minutes, int sessions) {
     Asked {
       parts = Set.copyOf(parts);
     }
 
     static Asked parse(List<String> words) {
-      Set<Part> parts = EnumSet.allOf(Part.class);
-      boolean quick = words.contains("--quick");
-      int rounds = quick ? 1 : 5;
-      int minutes = quick ? 1 : 5;
-      int sessions = quick ? 10_000 : 100_000;
-      boolean help = false;
-      for (int at = 0; at < words.size(); at++) {
-        String option = words.get(at);
-        switch (option) {
-          case "--quick" -> {} // above: it changes what the others begin with
-          case "--help", "-h" -> help = true;
-          case "--only" -> parts = parts(Options.value(words, ++at));
-          case "--rounds" -> rounds = whole(option, Options.value(words, ++at), 100);
-          case "--minutes" -> minutes = whole(option, Options.value(words, ++at), 1_440);
-          case "--sessions" -> sessions = whole(option, Options.value(words, ++at), 1_000_000);
-          default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-        }
-      }
-      return new Asked(parts, rounds, minutes, sessions, help);
-    }
-
-    private static Set<Part> parts(String text) {
-      Set<Part> parts = EnumSet.noneOf(Part.class);
-      Options.list(text).forEach(word -> parts.add(Part.named(word)));
-      if (parts.isEmpty()) {
-        throw new UsageError("--only needs one of paint, overview, topics and clients");
-      }
-      return parts;
-    }
-
-    private static int whole(String option, String value, int most) {
-      return (int) Options.number(option, value, 1, most);
+      return CommandLine.parse(
+          words,
+          line -> {
+            boolean quick = line.flag("--quick");
+            List<String> parts =
+                line.list("--only", List.of("paint", "overview", "topics", "clients"));
+            return new Asked(
+                parts.stream().map(Part::named).collect(Collectors.toSet()),
+                line.integer("--rounds", quick ? 1 : 5, 1, 100),
+                line.integer("--minutes", quick ? 1 : 5, 1, 1_440),
+                line.integer("--sessions", quick ? 10_000 : 100_000, 1, 1_000_000));
+          });
     }
   }
 
@@ -136,13 +116,10 @@ final class DashboardLoad {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/dashboard",
+        USAGE,
         args,
         (root, options, children) -> {
           Asked asked = Asked.parse(options);
-          if (asked.help()) {
-            System.out.print(USAGE);
-            return 0;
-          }
           try (Playwright playwright = playwright();
               Browser browser = chromium(playwright)) {
             return new DashboardLoad(new Bench(root, children), asked, browser).measure();

@@ -30,6 +30,7 @@ final class DatabaseLoad {
       Ends with 0; 1 if something failed; 2 if the command line is wrong.
       """;
 
+  private static final List<String> PARTS = List.of("batches", "home");
   private static final int ROUNDS = 3;
   private static final int BATCH_LINES = 5_000;
   private static final int SERIES = 1_000;
@@ -52,33 +53,24 @@ final class DatabaseLoad {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final Bench bench;
-  private List<String> parts = List.of("batches", "home");
-  private long points = 1_000_000;
+  private final List<String> parts;
+  private final long points;
 
   private DatabaseLoad(Bench bench, List<String> words) {
     this.bench = bench;
-    for (int at = 0; at < words.size(); at++) {
-      String option = words.get(at);
-      switch (option) {
-        case "--only" ->
-            parts = Options.someOf(option, Options.value(words, ++at), List.of("batches", "home"));
-        case "--points" ->
-            points = (long) Options.number(option, Options.value(words, ++at), BATCH_LINES, 1e7);
-        default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-      }
-    }
+    var line = new CommandLine(words);
+    parts = line.someOf("--only", PARTS, PARTS);
+    points = line.integer("--points", 1_000_000, BATCH_LINES, 10_000_000);
+    line.rejectUnknown();
   }
 
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/databases",
+        USAGE,
         args,
         (root, options, children) -> {
-          if (options.contains("--help") || options.contains("-h")) {
-            System.out.print(USAGE);
-          } else {
-            new DatabaseLoad(new Bench(root, children), options).measure();
-          }
+          new DatabaseLoad(new Bench(root, children), options).measure();
           return 0;
         });
   }

@@ -43,7 +43,10 @@ record DeviceLoad(String name, Variant variant, String options) {
   /// @param names separated by commas, or `all`
   static List<DeviceLoad> choose(String option, String names) {
     List<String> known = ALL.stream().map(DeviceLoad::name).toList();
-    List<String> chosen = names.equals("all") ? known : Options.someOf(option, names, known);
+    List<String> chosen =
+        names.equals("all")
+            ? known
+            : CommandLine.select(option, CommandLine.split(option, names), known);
     return ALL.stream().filter(load -> chosen.contains(load.name)).toList();
   }
 

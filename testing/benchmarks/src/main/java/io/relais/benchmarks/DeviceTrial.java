@@ -43,30 +43,17 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
           .formatted(USUAL_LOADS);
 
   public static void main(String[] args) throws InterruptedException {
-    Program.run("testing/benchmarks/devices", args, DeviceTrial::besideMosquitto);
+    Program.run("testing/benchmarks/devices", USAGE, args, DeviceTrial::besideMosquitto);
   }
 
   private static int besideMosquitto(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
-    if (words.contains("--help") || words.contains("-h")) {
-      System.out.print(USAGE);
-      return 0;
-    }
-    String loads = USUAL_LOADS;
-    List<String> states = STATES;
-    int rounds = 5;
-    int seconds = USUAL_SECONDS;
-    for (int at = 0; at < words.size(); at += 2) {
-      String option = words.get(at);
-      String value = Options.value(words, at + 1);
-      switch (option) {
-        case "--loads" -> loads = value;
-        case "--states" -> states = Options.someOf(option, value, STATES);
-        case "--rounds" -> rounds = (int) Options.number(option, value, 1, 100);
-        case "--seconds" -> seconds = (int) Options.number(option, value, 1, 600);
-        default -> throw new UsageError("unknown option '" + option + "'");
-      }
-    }
+    var line = new CommandLine(words);
+    String loads = line.string("--loads").orElse(USUAL_LOADS);
+    List<String> states = line.someOf("--states", STATES, STATES);
+    int rounds = line.integer("--rounds", 5, 1, 100);
+    int seconds = line.integer("--seconds", USUAL_SECONDS, 1, 600);
+    line.rejectUnknown();
     var bench = new Bench(root, children);
     Map<String, Trial> trials = plan(bench, DeviceLoad.choose("--loads", loads), states, seconds);
     var comparison = new Comparison(bench.broker("relais"), bench.broker("mosquitto"));

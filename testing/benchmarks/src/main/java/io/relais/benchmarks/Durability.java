@@ -57,51 +57,29 @@ final class Durability {
       DurableLoad load,
       double seconds,
       double warmSeconds,
-      boolean pin,
-      boolean help) {
+      boolean pin) {
     static Asked parse(List<String> words) {
-      int rounds = 3;
-      List<String> scenarios = List.of("usual");
-      List<String> brokers = List.of("relais", "mosquitto", "hivemq");
-      int publishers = DurableLoad.WHOLE.publishers();
-      Optional<Long> messages = Optional.empty();
-      double seconds = 8;
-      double warmSeconds = 5;
-      boolean quick = false;
-      boolean pin = false;
-      boolean help = false;
-      for (int at = 0; at < words.size(); at++) {
-        String option = words.get(at);
-        switch (option) {
-          case "--quick" -> quick = true;
-          case "--pin" -> pin = true;
-          case "--help", "-h" -> help = true;
-          case "--rounds" ->
-              rounds = (int) Options.number(option, Options.value(words, ++at), 1, 100);
-          case "--scenarios" -> scenarios = Options.list(Options.value(words, ++at));
-          case "--brokers" -> brokers = Options.list(Options.value(words, ++at));
-          case "--publishers" ->
-              publishers = (int) Options.number(option, Options.value(words, ++at), 1, 1000);
-          case "--messages" ->
-              messages =
-                  Optional.of(
-                      (long) Options.number(option, Options.value(words, ++at), 10, 50_000_000));
-          case "--seconds" ->
-              seconds = Options.number(option, Options.value(words, ++at), 0.5, 600);
-          case "--warm" -> warmSeconds = Options.number(option, Options.value(words, ++at), 0, 600);
-          default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-        }
-      }
-      DurableLoad size = quick ? DurableLoad.QUICK : DurableLoad.WHOLE;
-      DurableLoad load =
+      return CommandLine.parse(words, Asked::read);
+    }
+
+    private static Asked read(CommandLine line) {
+      DurableLoad size = line.flag("--quick") ? DurableLoad.QUICK : DurableLoad.WHOLE;
+      var load =
           new DurableLoad(
-              publishers,
-              messages.orElse(size.queued()),
+              line.integer("--publishers", DurableLoad.WHOLE.publishers(), 1, 1000),
+              line.integer("--messages", Math.toIntExact(size.queued()), 10, 50_000_000),
               size.reconnecting(),
               size.sessions(),
               size.retained(),
               size.head());
-      return new Asked(rounds, scenarios, brokers, load, seconds, warmSeconds, pin, help);
+      return new Asked(
+          line.integer("--rounds", 3, 1, 100),
+          line.list("--scenarios", List.of("usual")),
+          line.list("--brokers", List.of("relais", "mosquitto", "hivemq")),
+          load,
+          line.decimal("--seconds", 8, 0.5, 600),
+          line.decimal("--warm", 5, 0, 600),
+          line.flag("--pin"));
     }
   }
 
@@ -124,20 +102,17 @@ final class Durability {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/durability",
+        USAGE,
         args,
-        (root, options, children) -> {
-          Asked asked = Asked.parse(options);
-          if (asked.help()) {
-            System.out.print(USAGE);
-            return 0;
-          }
-          return new Durability(new Bench(root, children), asked).measure();
-        });
+        (root, options, children) ->
+            new Durability(new Bench(root, children), Asked.parse(options)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {
     List<Scenario> scenarios =
-        Scenario.choose(asked.scenarios(), asked.load().scenarios(), DurableLoad.USUAL);
+        CommandLine.resolve(
+            "--scenarios",
+            () -> Scenario.choose(asked.scenarios(), asked.load().scenarios(), DurableLoad.USUAL));
     Map<String, String> versions = new LinkedHashMap<>();
     for (Storing broker : brokers) {
       versions.put(broker.broker().name(), bench.version(broker.broker()));

@@ -35,34 +35,18 @@ final class Figures {
   }
 
   public static void main(String[] args) throws InterruptedException {
-    Program.run("testing/benchmarks/figures", args, Figures::run);
+    Program.run("testing/benchmarks/figures", USAGE, args, Figures::run);
   }
 
   private static int run(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
-    int starts = 7;
-    List<String> names = List.of("relais", Bench.WITHOUT_CACHE, "mosquitto", "floor");
-    for (int at = 0; at < words.size(); at++) {
-      boolean last = at + 1 == words.size();
-      switch (words.get(at)) {
-        case "--help", "-h" -> {
-          System.out.print(USAGE);
-          return 0;
-        }
-        case "--starts" -> starts = last ? 0 : startsOf(words.get(++at));
-        case "--brokers" -> names = last ? List.of() : List.of(words.get(++at).split(",", -1));
-        default -> throw new UsageError("unknown option '" + words.get(at) + "'");
-      }
-    }
-    if (starts < 1 || starts > 100 || names.isEmpty()) {
-      throw new UsageError("--starts needs a number from 1 to 100, --brokers a list of names");
-    }
+    var line = new CommandLine(words);
+    int starts = line.integer("--starts", 7, 1, 100);
+    List<String> names =
+        line.list("--brokers", List.of("relais", Bench.WITHOUT_CACHE, "mosquitto", "floor"));
+    line.rejectUnknown();
     new Figures(new Bench(root, children)).measure(starts, names);
     return 0;
-  }
-
-  private static int startsOf(String text) {
-    return text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;
   }
 
   private void measure(int starts, List<String> names) throws IOException, InterruptedException {

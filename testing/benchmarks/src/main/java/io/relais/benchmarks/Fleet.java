@@ -58,28 +58,17 @@ final class Fleet {
   }
 
   public static void main(String[] args) throws InterruptedException {
-    Program.run("testing/benchmarks/fleet", args, Fleet::run);
+    Program.run("testing/benchmarks/fleet", USAGE, args, Fleet::run);
   }
 
   private static int run(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
-    int devices = 3_000;
-    int rounds = 3;
-    List<String> loads = LOADS;
+    var line = new CommandLine(words);
+    int devices = line.integer("--devices", 3_000, 1, 19_000);
+    int rounds = line.integer("--rounds", 3, 1, 100);
+    List<String> loads = line.someOf("--loads", LOADS, LOADS);
+    line.rejectUnknown();
     var bench = new Bench(root, children);
-    for (int at = 0; at < words.size(); at += 2) {
-      String value = at + 1 < words.size() ? words.get(at + 1) : "";
-      switch (words.get(at)) {
-        case "--help", "-h" -> {
-          System.out.print(USAGE);
-          return 0;
-        }
-        case "--devices" -> devices = (int) Options.number("--devices", value, 1, 19_000);
-        case "--rounds" -> rounds = (int) Options.number("--rounds", value, 1, 100);
-        case "--loads" -> loads = Options.someOf("--loads", value, LOADS);
-        default -> throw new UsageError("unknown option '" + words.get(at) + "'");
-      }
-    }
     var mosquitto = new Mosquitto(Bench.onPath(MOSQUITTO), Mosquitto.STORING);
     return new Fleet(bench, devices)
         .measure(List.of(bench.broker("relais"), mosquitto), loads, rounds);

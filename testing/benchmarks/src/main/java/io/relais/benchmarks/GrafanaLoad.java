@@ -56,30 +56,19 @@ final class GrafanaLoad {
       double seconds,
       double warmSeconds) {
     static Arguments parse(List<String> words) {
-      long points = 10_000_000;
-      Path data = null;
-      List<String> parts = List.of("dashboard", "mqtt");
-      int rounds = 9;
-      double seconds = 5;
-      double warmSeconds = 10;
-      for (int at = 0; at < words.size(); at++) {
-        String option = words.get(at);
-        switch (option) {
-          case "--points" ->
-              points = (long) Options.number(option, Options.value(words, ++at), 1e4, 1e8);
-          case "--data" -> data = Path.of(Options.value(words, ++at)).toAbsolutePath();
-          case "--only" ->
-              parts =
-                  Options.someOf(
-                      option, Options.value(words, ++at), List.of("dashboard", "panels", "mqtt"));
-          case "--rounds" ->
-              rounds = (int) Options.number(option, Options.value(words, ++at), 1, 1000);
-          case "--seconds" -> seconds = Options.number(option, Options.value(words, ++at), 1, 300);
-          case "--warm" -> warmSeconds = Options.number(option, Options.value(words, ++at), 0, 300);
-          default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-        }
-      }
-      return new Arguments(points, data, parts, rounds, seconds, warmSeconds);
+      return CommandLine.parse(
+          words,
+          line ->
+              new Arguments(
+                  line.integer("--points", 10_000_000, 10_000, 100_000_000),
+                  line.path("--data").orElse(null),
+                  line.someOf(
+                      "--only",
+                      List.of("dashboard", "mqtt"),
+                      List.of("dashboard", "panels", "mqtt")),
+                  line.integer("--rounds", 9, 1, 1000),
+                  line.decimal("--seconds", 5, 1, 300),
+                  line.decimal("--warm", 10, 0, 300)));
     }
   }
 
@@ -105,14 +94,10 @@ final class GrafanaLoad {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/grafana",
+        USAGE,
         args,
-        (root, options, children) -> {
-          if (options.contains("--help") || options.contains("-h")) {
-            System.out.print(USAGE);
-            return 0;
-          }
-          return new GrafanaLoad(new Bench(root, children), Arguments.parse(options)).measure();
-        });
+        (root, options, children) ->
+            new GrafanaLoad(new Bench(root, children), Arguments.parse(options)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {

@@ -68,7 +68,7 @@ record Growth(
     for (String name : names) {
       if (!name.equals("all") && ALL.stream().noneMatch(kind -> kind.name().equals(name))) {
         throw new UsageError(
-            "no kind is called '%s'; there are: %s, or all"
+            "--kinds: no kind is called '%s'; there are: %s, or all"
                 .formatted(name, String.join(", ", ALL.stream().map(Growth::name).toList())));
       }
     }

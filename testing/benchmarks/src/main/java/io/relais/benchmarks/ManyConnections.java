@@ -29,29 +29,17 @@ final class ManyConnections {
   private ManyConnections() {}
 
   public static void main(String[] args) throws InterruptedException {
-    Program.run("testing/benchmarks/connections", args, ManyConnections::run);
+    Program.run("testing/benchmarks/connections", USAGE, args, ManyConnections::run);
   }
 
   private static int run(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
-    if (words.contains("--help") || words.contains("-h")) {
-      System.out.print(USAGE);
-      return 0;
-    }
-    int count = 100_000;
-    int least = 3;
-    int atOnce = 256;
-    for (int at = 0; at < words.size(); at += 2) {
-      String option = words.get(at);
-      String value = Options.value(words, at + 1);
-      switch (option) {
-        case "--count" -> count = (int) Options.number(option, value, 100, 1_000_000);
-        case "--nodes" -> least = (int) Options.number(option, value, 3, NODES_MAX);
-        case "--at-once" -> atOnce = (int) Options.number(option, value, 1, 10_000);
-        default -> throw new UsageError("unknown option '" + option + "'");
-      }
-    }
-    int size = Math.max(least, nodesFor(count, Machine.openFilesMax()));
+    var line = new CommandLine(words);
+    int count = line.integer("--count", 100_000, 100, 1_000_000);
+    int minNodes = line.integer("--nodes", 3, 3, NODES_MAX);
+    int atOnce = line.integer("--at-once", 256, 1, 10_000);
+    line.rejectUnknown();
+    int size = Math.max(minNodes, nodesFor(count, Machine.openFilesMax()));
     var bench = new Bench(root, children);
     Machine machine = Machine.here(root, children);
     Path directory = bench.newRunDirectory();

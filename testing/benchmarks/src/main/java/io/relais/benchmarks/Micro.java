@@ -1,7 +1,6 @@
 package io.relais.benchmarks;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -48,28 +47,15 @@ final class Micro {
       """;
 
   /// What the command line asks for.
-  record Asked(List<String> names, boolean quick, boolean help) {
+  record Asked(List<String> names, boolean quick) {
     Asked {
       names = List.copyOf(names);
     }
 
     static Asked parse(List<String> words) {
-      List<String> names = new ArrayList<>();
-      boolean quick = false;
-      boolean help = false;
-      for (String word : words) {
-        switch (word) {
-          case "--quick" -> quick = true;
-          case "--help", "-h" -> help = true;
-          default -> {
-            if (word.startsWith("-")) {
-              throw new UsageError("unknown option '" + word + "'; --help lists them");
-            }
-            names.add(word);
-          }
-        }
-      }
-      return new Asked(names, quick, help);
+      var line = new CommandLine(words);
+      boolean quick = line.flag("--quick");
+      return new Asked(line.operands(Integer.MAX_VALUE), quick);
     }
 
     /// As JMH finds measurements: by class and method.
@@ -91,13 +77,10 @@ final class Micro {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/micro",
+        USAGE,
         args,
         (root, options, children) -> {
           Asked asked = Asked.parse(options);
-          if (asked.help()) {
-            System.out.print(USAGE);
-            return 0;
-          }
           try {
             measure(new Bench(root, children), asked);
           } catch (NoBenchmarksException none) {

@@ -1,10 +1,7 @@
 package io.relais.benchmarks;
 
 import java.nio.file.Path;
-import java.text.NumberFormat;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -19,8 +16,7 @@ record Options(
     Optional<Path> json,
     Optional<String> against,
     OptionalLong againstPid,
-    boolean pin,
-    boolean help) {
+    boolean pin) {
   static final String USAGE =
       """
       testing/benchmarks/run [OPTION]...
@@ -48,42 +44,26 @@ record Options(
   }
 
   static Options parse(List<String> words) {
-    int rounds = 3;
-    List<String> scenarios = List.of("usual");
-    List<String> brokers = List.of();
-    double seconds = 4;
-    double warmSeconds = 1.5;
-    Optional<Path> json = Optional.empty();
-    Optional<String> against = Optional.empty();
-    OptionalLong againstPid = OptionalLong.empty();
-    boolean pin = false;
-    boolean help = false;
-    for (int at = 0; at < words.size(); at++) {
-      String option = words.get(at);
-      switch (option) {
-        case "--pin" -> pin = true;
-        case "--help", "-h" -> help = true;
-        case "--rounds" -> rounds = (int) number(option, value(words, ++at), 1, 100);
-        case "--scenarios" -> scenarios = list(value(words, ++at));
-        case "--brokers" -> brokers = brokers(list(value(words, ++at)));
-        case "--seconds" -> seconds = number(option, value(words, ++at), 0.5, 600);
-        case "--warm" -> warmSeconds = number(option, value(words, ++at), 0, 600);
-        case "--json" -> json = Optional.of(Path.of(value(words, ++at)).toAbsolutePath());
-        case "--against" -> against = Optional.of(value(words, ++at));
-        case "--against-pid" ->
-            againstPid =
-                OptionalLong.of((long) number(option, value(words, ++at), 1, Integer.MAX_VALUE));
-        default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-      }
-    }
-    if (brokers.isEmpty()) {
-      brokers =
-          against.isPresent()
-              ? List.of("mosquitto", "floor")
-              : List.of("relais", "mosquitto", "floor");
-    }
+    return CommandLine.parse(words, Options::read);
+  }
+
+  private static Options read(CommandLine line) {
+    Optional<String> against = line.string("--against");
+    int againstPid = line.integer("--against-pid", 0, 1, Integer.MAX_VALUE);
+    List<String> defaultBrokers =
+        against.isPresent()
+            ? List.of("mosquitto", "floor")
+            : List.of("relais", "mosquitto", "floor");
     return new Options(
-        rounds, scenarios, brokers, seconds, warmSeconds, json, against, againstPid, pin, help);
+        line.integer("--rounds", 3, 1, 100),
+        line.list("--scenarios", List.of("usual")),
+        brokers(line.list("--brokers", defaultBrokers)),
+        line.decimal("--seconds", 4, 0.5, 600),
+        line.decimal("--warm", 1.5, 0, 600),
+        line.path("--json"),
+        against,
+        againstPid == 0 ? OptionalLong.empty() : OptionalLong.of(againstPid),
+        line.flag("--pin"));
   }
 
   /// `all` stands for each of them; none is measured twice.
@@ -92,47 +72,5 @@ record Options(
         .flatMap(word -> word.equals("all") ? Bench.SIDE_BY_SIDE.stream() : Stream.of(word))
         .distinct()
         .toList();
-  }
-
-  static String value(List<String> words, int at) {
-    if (at == words.size()) {
-      throw new UsageError(words.get(at - 1) + " needs a value; --help tells which");
-    }
-    return words.get(at);
-  }
-
-  static double number(String option, String text, double min, double max) {
-    double number;
-    try {
-      number = Double.parseDouble(text);
-    } catch (NumberFormatException notANumber) {
-      throw new UsageError("%s needs a number, not '%s'".formatted(option, text));
-    }
-    if (!(number >= min && number <= max)) {
-      NumberFormat plain = NumberFormat.getInstance(Locale.ROOT);
-      throw new UsageError(
-          "%s must be between %s and %s, not %s"
-              .formatted(option, plain.format(min), plain.format(max), text));
-    }
-    return number;
-  }
-
-  static List<String> someOf(String option, String text, List<String> known) {
-    List<String> named = list(text);
-    if (named.isEmpty() || !known.containsAll(named)) {
-      throw new UsageError(
-          option + " needs some of " + String.join(",", known) + ", not '" + text + "'");
-    }
-    return known.stream().filter(named::contains).toList();
-  }
-
-  static List<String> list(String text) {
-    List<String> words = new ArrayList<>();
-    for (String word : text.split(",", -1)) {
-      if (!word.isBlank()) {
-        words.add(word.strip());
-      }
-    }
-    return words;
   }
 }

@@ -27,13 +27,21 @@ final class Program {
   /// Ends the JVM.
   ///
   /// @param name as users call it, for messages
+  /// @param usage the output of `--help`
   /// @param args the root of the repository, and what the user wrote
-  static void run(String name, String[] args, Body body) throws InterruptedException {
+  static void run(String name, String usage, String[] args, Body body) throws InterruptedException {
     Children children = Children.endedAtExit();
     List<String> words = Arrays.asList(args);
     int status;
     try {
-      status = run(name, Path.of(words.getFirst()), words.subList(1, words.size()), body, children);
+      status =
+          run(
+              name,
+              usage,
+              Path.of(words.getFirst()),
+              words.subList(1, words.size()),
+              body,
+              children);
     } catch (UsageError wrong) {
       System.err.println(name + ": " + wrong.getMessage());
       status = 2;
@@ -51,10 +59,15 @@ final class Program {
 
   /// With `--save`, the output of a run that comes to its end replaces the file of this command in
   /// `testing/benchmarks/results`.
-  static int run(String name, Path root, List<String> words, Body body, Children children)
+  static int run(
+      String name, String usage, Path root, List<String> words, Body body, Children children)
       throws IOException, InterruptedException {
+    if (words.contains("--help") || words.contains("-h")) {
+      System.out.print(usage);
+      return 0;
+    }
     List<String> options = words.stream().filter(word -> !word.equals("--save")).toList();
-    if (!words.contains("--save") || words.contains("--help") || words.contains("-h")) {
+    if (!words.contains("--save")) {
       return body.run(root, options, children);
     }
     PrintStream terminal = System.out;

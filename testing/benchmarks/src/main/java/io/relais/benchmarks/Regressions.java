@@ -44,45 +44,31 @@ final class Regressions {
   private Regressions() {}
 
   public static void main(String[] args) throws InterruptedException {
-    Program.run("testing/benchmarks/compare", args, Regressions::run);
+    Program.run("testing/benchmarks/compare", USAGE, args, Regressions::run);
   }
 
   private static int run(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
-    if (words.contains("--help") || words.contains("-h")) {
-      System.out.print(USAGE);
-      return 0;
-    }
-    if (words.isEmpty() || words.getFirst().startsWith("-")) {
+    var line = new CommandLine(words);
+    int rounds = line.integer("--rounds", 3, 1, 100);
+    List<String> only = line.list("--only", List.of(USUAL.split(",", -1)));
+    double seconds = line.decimal("--seconds", 2, 0.5, 300);
+    double warmSeconds = line.decimal("--warm", 3, 0, 300);
+    int devices = line.integer("--devices", 300, 10, 19_000);
+    List<String> operands = line.operands(1);
+    if (operands.isEmpty()) {
       throw new UsageError("name a commit or the folder of a clone first; --help has the options");
-    }
-    int rounds = 3;
-    String only = USUAL;
-    double seconds = 2;
-    double warmSeconds = 3;
-    int devices = 300;
-    for (int at = 1; at < words.size(); at += 2) {
-      String option = words.get(at);
-      String value = Options.value(words, at + 1);
-      switch (option) {
-        case "--rounds" -> rounds = (int) Options.number(option, value, 1, 100);
-        case "--seconds" -> seconds = Options.number(option, value, 0.5, 300);
-        case "--warm" -> warmSeconds = Options.number(option, value, 0, 300);
-        case "--devices" -> devices = (int) Options.number(option, value, 10, 19_000);
-        case "--only" -> only = value;
-        default -> throw new UsageError("unknown option '" + option + "'");
-      }
     }
     var bench = new Bench(root, children);
     Generator generator = bench.generator(seconds, warmSeconds, Pinning.NONE);
-    Map<String, Trial> trials = trials(bench, List.of(only.split(",", -1)), generator, devices);
-    var other = new Relais("other", launcherOf(words.getFirst(), bench), List.of(), "");
+    Map<String, Trial> trials = trials(bench, only, generator, devices);
+    var other = new Relais("other", launcherOf(operands.getFirst(), bench), List.of(), "");
     var comparison = new Comparison(bench.broker("relais"), other);
     comparison.measure(bench, trials, rounds);
     List<String> worse = comparison.figures(Verdict.WORSE);
     System.out.printf(
         "%nAgainst %s: %d unclear, %d worse beyond the noise%s%n",
-        words.getFirst(),
+        operands.getFirst(),
         comparison.figures(Verdict.UNCLEAR).size(),
         worse.size(),
         comparison.failed() ? ", and runs FAILED" : "");
@@ -101,10 +87,13 @@ final class Regressions {
       } else if (name.startsWith("fleet-")) {
         trials.put(
             name,
-            Fleet.trial(bench, devices, Options.someOf("fleet-", rest, Fleet.LOADS).getFirst()));
+            Fleet.trial(
+                bench,
+                devices,
+                CommandLine.select("--only fleet-", List.of(rest), Fleet.LOADS).getFirst()));
       } else if (name.startsWith("devices-") || name.startsWith("warm-")) {
         String state = name.startsWith("warm-") ? "warm" : "cold";
-        for (DeviceLoad load : DeviceLoad.choose("devices-", rest)) {
+        for (DeviceLoad load : DeviceLoad.choose("--only devices-", rest)) {
           trials.put(
               state + "-" + load.name(),
               new DeviceTrial(
@@ -115,14 +104,14 @@ final class Regressions {
       } else if (name.startsWith("cluster-")) {
         ofCluster.add(rest);
       } else {
-        for (Scenario scenario : Scenario.choose(List.of(name))) {
+        for (Scenario scenario :
+            CommandLine.resolve("--only", () -> Scenario.choose(List.of(name)))) {
           trials.put(scenario.name(), under(scenario, bench, generator));
         }
       }
     }
     if (!ofCluster.isEmpty()) {
-      List<String> parts =
-          Options.someOf("cluster-", String.join(",", ofCluster), ClusterTrial.ALL_PARTS);
+      List<String> parts = CommandLine.select("--only cluster-", ofCluster, ClusterTrial.ALL_PARTS);
       trials.put(
           "cluster",
           new ClusterTrial(

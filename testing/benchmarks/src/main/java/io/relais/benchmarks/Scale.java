@@ -44,15 +44,10 @@ final class Scale {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/scale",
+        ScaleOptions.USAGE,
         args,
-        (root, options, children) -> {
-          ScaleOptions asked = ScaleOptions.parse(options);
-          if (asked.help()) {
-            System.out.print(ScaleOptions.USAGE);
-            return 0;
-          }
-          return new Scale(new Bench(root, children), asked).measure();
-        });
+        (root, options, children) ->
+            new Scale(new Bench(root, children), ScaleOptions.parse(options)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {

@@ -11,8 +11,7 @@ record ScaleOptions(
     double seconds,
     double warmSeconds,
     boolean quick,
-    boolean pin,
-    boolean help) {
+    boolean pin) {
   static final String USAGE =
       """
       testing/benchmarks/scale [OPTION]...
@@ -39,31 +38,17 @@ record ScaleOptions(
   }
 
   static ScaleOptions parse(List<String> words) {
-    List<Growth> kinds = Growth.ALL;
-    List<String> brokers = List.of("relais", "mosquitto");
-    int sizes = Integer.MAX_VALUE;
-    int rounds = 1;
-    double seconds = 4;
-    double warmSeconds = 3;
-    boolean quick = false;
-    boolean pin = false;
-    boolean help = false;
-    for (int at = 0; at < words.size(); at++) {
-      String option = words.get(at);
-      switch (option) {
-        case "--quick" -> quick = true;
-        case "--pin" -> pin = true;
-        case "--help", "-h" -> help = true;
-        case "--kinds" -> kinds = Growth.choose(Options.list(Options.value(words, ++at)));
-        case "--brokers" -> brokers = Options.list(Options.value(words, ++at));
-        case "--sizes" -> sizes = (int) Options.number(option, Options.value(words, ++at), 1, 10);
-        case "--rounds" ->
-            rounds = (int) Options.number(option, Options.value(words, ++at), 1, 100);
-        case "--seconds" -> seconds = Options.number(option, Options.value(words, ++at), 0.5, 600);
-        case "--warm" -> warmSeconds = Options.number(option, Options.value(words, ++at), 0, 600);
-        default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-      }
-    }
-    return new ScaleOptions(kinds, brokers, sizes, rounds, seconds, warmSeconds, quick, pin, help);
+    return CommandLine.parse(
+        words,
+        line ->
+            new ScaleOptions(
+                Growth.choose(line.list("--kinds", List.of("all"))),
+                line.list("--brokers", List.of("relais", "mosquitto")),
+                line.integer("--sizes", Integer.MAX_VALUE, 1, 10),
+                line.integer("--rounds", 1, 1, 100),
+                line.decimal("--seconds", 4, 0.5, 600),
+                line.decimal("--warm", 3, 0, 600),
+                line.flag("--quick"),
+                line.flag("--pin")));
   }
 }

@@ -34,19 +34,15 @@ final class SideBySide {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/run",
+        Options.USAGE,
         args,
-        (root, words, children) -> {
-          Options options = Options.parse(words);
-          if (options.help()) {
-            System.out.print(Options.USAGE);
-            return 0;
-          }
-          return new SideBySide(new Bench(root, children), options).measure();
-        });
+        (root, words, children) ->
+            new SideBySide(new Bench(root, children), Options.parse(words)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {
-    List<Scenario> scenarios = Scenario.choose(options.scenarios());
+    List<Scenario> scenarios =
+        CommandLine.resolve("--scenarios", () -> Scenario.choose(options.scenarios()));
     List<Broker> brokers = new ArrayList<>();
     options.against().ifPresent(at -> brokers.add(Bench.standing(at, options.againstPid())));
     options.brokers().forEach(name -> brokers.add(bench.broker(name)));

@@ -46,23 +46,18 @@ final class TelemetryLoad {
   private static final List<String> PIPELINES = List.of(RELAIS, "mosquitto+influxd");
 
   private record Asked(List<String> parts, double seconds, double warmSeconds) {
+    Asked {
+      CommandLine.requireKnown("--only", parts, PARTS);
+    }
+
     static Asked parse(List<String> words) {
-      List<String> parts = PARTS;
-      double seconds = 10;
-      double warmSeconds = 8;
-      for (int at = 0; at < words.size(); at++) {
-        String option = words.get(at);
-        switch (option) {
-          case "--only" -> parts = Options.list(Options.value(words, ++at));
-          case "--seconds" -> seconds = Options.number(option, Options.value(words, ++at), 1, 300);
-          case "--warm" -> warmSeconds = Options.number(option, Options.value(words, ++at), 0, 300);
-          default -> throw new UsageError("unknown option '" + option + "'; --help lists them");
-        }
-      }
-      if (!PARTS.containsAll(parts)) {
-        throw new UsageError("--only takes " + String.join(", ", PARTS));
-      }
-      return new Asked(parts, seconds, warmSeconds);
+      return CommandLine.parse(
+          words,
+          line ->
+              new Asked(
+                  line.list("--only", PARTS),
+                  line.decimal("--seconds", 10, 1, 300),
+                  line.decimal("--warm", 8, 0, 300)));
     }
   }
 
@@ -91,14 +86,10 @@ final class TelemetryLoad {
   public static void main(String[] args) throws InterruptedException {
     Program.run(
         "testing/benchmarks/telemetry",
+        USAGE,
         args,
-        (root, options, children) -> {
-          if (options.contains("--help") || options.contains("-h")) {
-            System.out.print(USAGE);
-            return 0;
-          }
-          return new TelemetryLoad(new Bench(root, children), Asked.parse(options)).measure();
-        });
+        (root, options, children) ->
+            new TelemetryLoad(new Bench(root, children), Asked.parse(options)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {

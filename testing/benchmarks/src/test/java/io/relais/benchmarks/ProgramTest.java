@@ -30,6 +30,7 @@ final class ProgramTest {
   private void run(String words) throws IOException, InterruptedException {
     Program.run(
         "testing/benchmarks/micro",
+        "usage\n",
         root,
         List.of(words.split(" ")),
         (_, options, _) -> {
