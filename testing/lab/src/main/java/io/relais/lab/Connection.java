@@ -125,16 +125,10 @@ final class Connection implements AutoCloseable {
       throw new EOFException(node + " has closed the connection");
     }
     socket.setSoTimeout((int) ANSWER_MAX.toMillis());
-    int length = 0;
-    for (int shift = 0, next = 0x80; next >= 0x80 && shift < 28; shift += 7) {
-      next = in.readUnsignedByte();
-      length |= (next & 0x7F) << shift;
-    }
-    byte[] body = new byte[length];
-    in.readFully(body);
-    heardNanos = System.nanoTime();
     try {
-      return Wire.decode(first, body, version);
+      Packet packet = Wire.read(first, in, version);
+      heardNanos = System.nanoTime();
+      return packet;
     } catch (RuntimeException | AssertionError e) {
       throw new Garbled("a malformed packet from " + node + ": " + e);
     }

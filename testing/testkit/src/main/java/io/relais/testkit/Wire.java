@@ -8,6 +8,8 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -157,6 +159,19 @@ public final class Wire {
   private static IllegalArgumentException notFromClients(Packet packet) {
     return new IllegalArgumentException(
         packet.type() + " is not a client's packet: send its bytes if that is the test");
+  }
+
+  /// Reads the rest of a server's packet from a stream, and decodes the packet.
+  public static Packet read(int firstByte, DataInputStream in, ProtocolVersion version)
+      throws IOException {
+    int length = 0;
+    for (int shift = 0, next = 0x80; next >= 0x80 && shift < 28; shift += 7) {
+      next = in.readUnsignedByte();
+      length |= (next & 0x7F) << shift;
+    }
+    byte[] body = new byte[length];
+    in.readFully(body);
+    return decode(firstByte, body, version);
   }
 
   /// Reads one packet of a server.

@@ -74,18 +74,7 @@ public final class Endpoint {
   private void read(Link from) {
     try (DataInputStream in = new DataInputStream(new BufferedInputStream(from.in()))) {
       while (true) {
-        int firstByte = in.readUnsignedByte();
-        int length = 0;
-        int shift = 0;
-        int b;
-        do {
-          b = in.readUnsignedByte();
-          length |= (b & 0x7F) << shift;
-          shift += 7;
-        } while (b >= 0x80 && shift < 28);
-        byte[] body = new byte[length];
-        in.readFully(body);
-        Packet packet = Wire.decode(firstByte, body, version);
+        Packet packet = Wire.read(in.readUnsignedByte(), in, version);
         history.note(name + "< " + PacketText.of(packet, version));
         switch (packet) {
           case Packet.Connack _, Packet.Suback _, Packet.Unsuback _, Packet.Pingresp _ ->

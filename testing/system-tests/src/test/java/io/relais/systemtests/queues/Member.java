@@ -142,18 +142,7 @@ final class Member {
     private void read() {
       try (DataInputStream in = new DataInputStream(new BufferedInputStream(link.in()))) {
         while (true) {
-          int firstByte = in.readUnsignedByte();
-          int length = 0;
-          int shift = 0;
-          int b;
-          do {
-            b = in.readUnsignedByte();
-            length |= (b & 0x7F) << shift;
-            shift += 7;
-          } while (b >= 0x80 && shift < 28);
-          byte[] body = new byte[length];
-          in.readFully(body);
-          take(Wire.decode(firstByte, body, VERSION));
+          take(Wire.read(in.readUnsignedByte(), in, VERSION));
         }
       } catch (IOException e) { // the end, by whichever side
         isOpen = false;
