@@ -5,13 +5,11 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
 import io.relais.testkit.Connecting;
+import io.relais.testkit.InFlightMessages;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A client that publishes at QoS 1 and 2 and keeps its side of the protocol over all restarts of
@@ -23,27 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class Producer {
   private static final int WINDOW = 8;
 
-  private static final class Flight {
-    private final Packet.Publish publish;
-    private final String topic;
-    private final int number;
-    private boolean received;
-
-    private Flight(Packet.Publish publish, String topic, int number) {
-      this.publish = publish;
-      this.topic = topic;
-      this.number = number;
-    }
-  }
+  private record Message(String topic, int number) {}
 
   private final String id;
   private final ProtocolVersion version;
   private final Book book;
   private final History history;
-  private final Map<Integer, Flight> inFlight = new LinkedHashMap<>();
+  private final InFlightMessages<Message> inFlight = new InFlightMessages<>();
   private @Nullable Endpoint endpoint;
   private boolean known;
-  private int lastPacketId;
 
   Producer(String id, ProtocolVersion version, Book book, History history) {
     this.id = id;
@@ -81,26 +67,10 @@ final class Producer {
       if (known && !connack.sessionPresent()) {
         history.violation(id + ": the session of a publisher is gone, its CONNACK was seen before");
         // As the standard says, its state goes with it.
-        inFlight.values().forEach(flight -> flight.received = false);
+        inFlight.forgetPubrecs();
       }
       known = true;
-      for (Flight flight : List.copyOf(inFlight.values())) {
-        if (flight.received) {
-          fresh.send(
-              new Packet.Pubrel(flight.publish.packetId(), ReasonCode.SUCCESS, Properties.NONE));
-        } else {
-          Packet.Publish first = flight.publish;
-          fresh.send(
-              new Packet.Publish(
-                  true,
-                  first.qos(),
-                  first.retain(),
-                  first.topic(),
-                  first.packetId(),
-                  first.properties(),
-                  first.payload()));
-        }
-      }
+      inFlight.resend(_ -> {}, fresh::send);
     }
     return true;
   }
@@ -116,20 +86,17 @@ final class Producer {
         return 0;
       }
       int number = book.send(topic);
-      do {
-        lastPacketId = lastPacketId % 0xFFFF + 1;
-      } while (inFlight.containsKey(lastPacketId));
       Packet.Publish publish =
           new Packet.Publish(
               false,
               qos,
               retain,
               prefix + topic,
-              lastPacketId,
+              inFlight.nextPacketId(0xFFFF),
               Properties.NONE,
               payload.of(topic, number));
       // From here on it is sent again until it is acknowledged, whatever becomes of the connection.
-      inFlight.put(lastPacketId, new Flight(publish, topic, number));
+      inFlight.add(publish, new Message(topic, number));
       to.send(publish);
       return number;
     }
@@ -172,53 +139,36 @@ final class Producer {
   }
 
   synchronized String inFlight() {
-    List<String> told = new ArrayList<>();
-    inFlight.values().forEach(flight -> told.add(book.told(flight.topic, flight.number)));
-    return String.join(", ", told);
+    return inFlight.messages().stream()
+        .map(message -> book.told(message.topic, message.number))
+        .collect(Collectors.joining(", "));
   }
 
   private synchronized void onPacket(Packet packet) {
     if (Endpoint.isEnd(packet)) {
       notifyAll();
-      return;
-    }
-    switch (packet) {
-      case Packet.Puback(int id, ReasonCode reason, Properties _) -> complete(id, reason, 1);
-      case Packet.Pubcomp(int id, ReasonCode _, Properties _) ->
-          complete(id, ReasonCode.SUCCESS, 2);
-      case Packet.Pubrec(int id, ReasonCode reason, Properties _) -> {
-        Flight flight = inFlight.get(id);
-        if (flight == null || flight.publish.qos() != 2) {
-          history.violation(this.id + ": PUBREC " + id + " answers nothing");
-        } else if (reason.isError()) {
-          history.violation(this.id + ": PUBREC " + id + " refuses with " + reason);
-        } else {
-          flight.received = true;
-          book.acknowledged(flight.topic, flight.number);
-          Endpoint to = endpoint;
-          if (to != null) {
-            to.send(new Packet.Pubrel(id, ReasonCode.SUCCESS, Properties.NONE));
-          }
-        }
-      }
-      case Packet.Disconnect _ -> history.failure(id + ": the broker ends it with " + packet);
-      default -> history.violation(id + ": unexpected " + packet);
+    } else if (packet instanceof Packet.Disconnect) {
+      history.failure(id + ": the broker ends it with " + packet);
+    } else if (inFlight.acknowledge(packet, this::onResult, this::send)) {
+      notifyAll();
+    } else {
+      history.violation(id + ": unexpected " + packet);
     }
   }
 
-  private void complete(int packetId, ReasonCode reason, int qos) {
-    Flight flight = inFlight.get(packetId);
-    if (flight == null || flight.publish.qos() != qos || (qos == 2 && !flight.received)) {
-      history.violation(id + ": the ack of " + packetId + " answers nothing");
-      return;
-    }
+  private void onResult(Message message, ReasonCode reason) {
     if (reason.isError()) {
-      history.violation(id + ": " + packetId + " is refused with " + reason);
-      return;
+      history.violation(
+          "%s: %s #%d is refused with %s".formatted(id, message.topic, message.number, reason));
+    } else {
+      book.acknowledged(message.topic, message.number);
     }
-    book.acknowledged(flight.topic, flight.number);
-    inFlight.remove(packetId);
-    notifyAll();
+  }
+
+  private void send(Packet packet) {
+    if (endpoint != null) {
+      endpoint.send(packet);
+    }
   }
 
   void cut() {

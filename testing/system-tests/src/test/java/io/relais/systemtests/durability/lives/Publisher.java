@@ -7,9 +7,8 @@ import io.relais.protocol.ReasonCode;
 import io.relais.systemtests.durability.lives.Line.Leaving;
 import io.relais.systemtests.durability.lives.Message.Fate;
 import io.relais.testkit.Connecting;
-import java.util.LinkedHashMap;
+import io.relais.testkit.InFlightMessages;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 
 /// A client that publishes at QoS 1 and 2. It keeps its side of the protocol, yet does not always
@@ -17,22 +16,11 @@ import java.util.Random;
 ///
 /// Owner: the thread that runs the lives.
 final class Publisher {
-  private static final class Flight {
-    private final Packet.Publish packet;
-    private final Message message;
-    private boolean received;
-
-    private Flight(Packet.Publish packet, Message message) {
-      this.packet = packet;
-      this.message = message;
-    }
-  }
-
   private final Line line;
   private final Node node;
   private final Messages messages;
   private final Rules rules;
-  private final Map<Integer, Flight> inFlight = new LinkedHashMap<>();
+  private final InFlightMessages<Message> inFlight = new InFlightMessages<>();
   private boolean hasSession;
   private boolean wantsNewSession;
   private int lastNumber;
@@ -70,7 +58,7 @@ final class Publisher {
       connect();
     }
     hear();
-    return inFlight.isEmpty();
+    return inFlight.size() == 0;
   }
 
   private void connect() {
@@ -91,25 +79,7 @@ final class Publisher {
     }
     wantsNewSession = false;
     hasSession = true;
-    for (Flight flight : inFlight.values()) {
-      if (flight.received) {
-        release(flight.packet.packetId());
-      } else {
-        flight.message.sent();
-        line.send(again(flight.packet));
-      }
-    }
-  }
-
-  private static Packet.Publish again(Packet.Publish first) {
-    return new Packet.Publish(
-        true,
-        first.qos(),
-        first.retain(),
-        first.topic(),
-        first.packetId(),
-        first.properties(),
-        first.payload());
+    inFlight.resend(Message::sent, line::send);
   }
 
   private void publish(Random random) {
@@ -145,7 +115,7 @@ final class Publisher {
             packetId(random),
             properties.build(),
             retain ? Shelf.payload(message) : message.payload());
-    inFlight.put(packet.packetId(), new Flight(packet, message));
+    inFlight.add(packet, message);
     message.sent();
     line.send(packet);
   }
@@ -155,48 +125,23 @@ final class Publisher {
     int packetId;
     do {
       packetId = 1 + random.nextInt(2 * Node.RECEIVE_MAXIMUM);
-    } while (inFlight.containsKey(packetId));
+    } while (inFlight.contains(packetId));
     return packetId;
-  }
-
-  private void release(int packetId) {
-    line.send(new Packet.Pubrel(packetId, ReasonCode.SUCCESS, Properties.NONE));
   }
 
   /// Takes in the acks that have come.
   private void hear() {
     for (Packet packet; (packet = line.poll()) != null; ) {
-      boolean fits =
-          switch (packet) {
-            case Packet.Puback(int packetId, ReasonCode reason, Properties _) -> {
-              Flight flight = inFlight.remove(packetId);
-              yield flight != null && flight.message.qos == 1 && answered(flight.message, reason);
-            }
-            case Packet.Pubrec(int packetId, ReasonCode reason, Properties _) -> {
-              Flight flight = inFlight.get(packetId);
-              yield flight != null && flight.message.qos == 2 && received(flight, reason);
-            }
-            case Packet.Pubcomp(int packetId, ReasonCode _, Properties _) -> {
-              Flight flight = inFlight.remove(packetId);
-              yield flight != null && flight.received;
-            }
-            default -> false;
-          };
-      if (!fits) {
+      if (!inFlight.acknowledge(packet, this::onResult, line::send)) {
         line.violation("an unexpected " + packet);
       }
     }
   }
 
-  private boolean received(Flight flight, ReasonCode reason) {
-    int packetId = flight.packet.packetId();
-    if (reason.isError()) {
-      inFlight.remove(packetId);
-    } else {
-      flight.received = true;
-      release(packetId);
+  private void onResult(Message message, ReasonCode reason) {
+    if (!answered(message, reason)) {
+      line.violation("an unexpected " + reason + " for " + message);
     }
-    return answered(flight.message, reason);
   }
 
   /// @return whether that may be the answer
@@ -225,7 +170,7 @@ final class Publisher {
   }
 
   List<Message> inFlight() {
-    return inFlight.values().stream().map(flight -> flight.message).toList();
+    return inFlight.messages();
   }
 
   void cut() {
