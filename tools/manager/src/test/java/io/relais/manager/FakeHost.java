@@ -4,18 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.relais.manager.group.GroupFiles;
 import io.relais.manager.host.Host;
 import io.relais.manager.host.Programs;
 import io.relais.manager.host.Script;
 import io.relais.manager.release.PackageCache;
+import io.relais.runtime.FakeHttpServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -53,10 +49,6 @@ public final class FakeHost implements Host {
 
   private static final Pattern FRAMED =
       Pattern.compile("(?s)echo (?<begin>\\S+)\n\\(\n(?<text>.*)\n\\)\n.*echo (?<end>\\S+)\n.*");
-
-  static {
-    System.setProperty("sun.net.httpserver.nodelay", "true"); // or each answer takes 40 ms
-  }
 
   private record Folder(String packageId, String stamp, Map<String, String> files) {}
 
@@ -118,8 +110,8 @@ public final class FakeHost implements Host {
   int starts;
 
   private final FakeNodes nodes;
-  private final HttpServer api;
-  private @Nullable HttpsServer secureApi;
+  private final FakeHttpServer api;
+  private @Nullable FakeHttpServer secureApi;
   private final Map<String, Folder> releases = new HashMap<>();
   private String owner = "";
   private String current = "";
@@ -128,12 +120,10 @@ public final class FakeHost implements Host {
   private int stagedMessages = -1;
   private @Nullable Path input;
 
-  FakeHost(String address, FakeNodes nodes) throws IOException {
+  FakeHost(String address, FakeNodes nodes) {
     this.address = address;
     this.nodes = nodes;
-    api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    api.createContext("/", exchange -> nodes.answer(this, exchange));
-    api.start();
+    api = new FakeHttpServer().onExchange("/", exchange -> nodes.answer(this, exchange));
   }
 
   @Override
@@ -435,14 +425,14 @@ public final class FakeHost implements Host {
   }
 
   boolean isAt(int nearPort) {
-    return api.getAddress().getPort() == nearPort;
+    return api.port() == nearPort;
   }
 
   @Override
   public int reach(int port) throws IOException {
     requireReachable();
     synchronized (nodes) {
-      return (hasHttps() ? secureApi() : api).getAddress().getPort();
+      return (hasHttps() ? secureApi() : api).port();
     }
   }
 
@@ -451,12 +441,11 @@ public final class FakeHost implements Host {
   }
 
   /// Has the certificate that the manager has written.
-  private HttpsServer secureApi() throws IOException {
+  private FakeHttpServer secureApi() throws IOException {
     if (secureApi == null) {
-      secureApi = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-      secureApi.setHttpsConfigurator(new HttpsConfigurator(tlsContext()));
-      secureApi.createContext("/", exchange -> nodes.answer(this, exchange));
-      secureApi.start();
+      secureApi =
+          new FakeHttpServer(tlsContext())
+              .onExchange("/", exchange -> nodes.answer(this, exchange));
     }
     return secureApi;
   }
@@ -494,9 +483,9 @@ public final class FakeHost implements Host {
   public void close() {}
 
   void dispose() {
-    api.stop(0);
+    api.close();
     if (secureApi != null) {
-      secureApi.stop(0);
+      secureApi.close();
     }
   }
 }

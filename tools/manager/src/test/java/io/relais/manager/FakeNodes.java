@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import io.relais.api.Json;
 import io.relais.api.StoredSecrets;
 import io.relais.manager.host.Programs;
+import io.relais.runtime.FakeHttpServer.Response;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -295,10 +296,6 @@ final class FakeNodes {
   }
 
   private static void send(HttpExchange exchange, int status, Object answer) throws IOException {
-    try (exchange) {
-      byte[] bytes = Json.MAPPER.writeValueAsBytes(answer);
-      exchange.sendResponseHeaders(status, bytes.length);
-      exchange.getResponseBody().write(bytes);
-    }
+    new Response(status, Json.MAPPER.writeValueAsString(answer)).send(exchange);
   }
 }

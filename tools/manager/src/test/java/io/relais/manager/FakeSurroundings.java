@@ -4,7 +4,6 @@ import io.relais.manager.host.Host;
 import io.relais.manager.installation.ManagerEnvironment;
 import io.relais.manager.terraform.TerraformProgram;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,15 +27,7 @@ public final class FakeSurroundings implements ManagerEnvironment, AutoCloseable
   private final AtomicLong nanos = new AtomicLong();
 
   FakeHost host(String address) {
-    return hosts.computeIfAbsent(
-        address,
-        _ -> {
-          try {
-            return new FakeHost(address, nodes);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return hosts.computeIfAbsent(address, _ -> new FakeHost(address, nodes));
   }
 
   List<FakeHost> hosts() {

@@ -1,82 +1,48 @@
 package io.relais.broker.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.broker.access.Policy.Verdict;
 import io.relais.protocol.ReasonCode;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpSourceTest {
-  private final LinkedBlockingQueue<String> questions = new LinkedBlockingQueue<>();
   private final CountDownLatch over = new CountDownLatch(1);
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private volatile int status = 200;
   private volatile String said = "";
   private volatile boolean slow;
-  private HttpServer server;
-  private HttpSource source;
+  private final FakeHttpServer server = new FakeHttpServer().on("/login", _ -> answer());
+  private final HttpSource source = source(Duration.ofSeconds(10));
 
-  @BeforeEach
-  void start() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 2_000);
-    server.setExecutor(threads);
-    server.createContext("/login", this::answer);
-    server.start();
-    source = source(Duration.ofSeconds(10));
-  }
-
-  private void answer(HttpExchange exchange) throws IOException {
-    questions.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+  private Response answer() throws InterruptedException {
     if (slow) {
-      try {
-        over.await();
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
+      over.await();
     }
-    byte[] body = said.getBytes(UTF_8);
-    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-    if (body.length > 0) {
-      exchange.getResponseBody().write(body);
-    }
-    exchange.close();
+    return new Response(status, said);
   }
 
   private HttpSource source(Duration timeout) {
-    return new HttpSource(
-        URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/login"),
-        timeout,
-        null,
-        Map.of());
+    return new HttpSource(URI.create(server.url() + "/login"), timeout, null, Map.of());
   }
 
   @AfterEach
   void stop() {
     over.countDown();
     source.close();
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 
   private Answer ask(@Nullable String username, @Nullable String password) throws Exception {
@@ -98,7 +64,8 @@ class HttpSourceTest {
     assertThat(with).isEqualTo(new Answer.Accept("ann"));
     assertThat(without).isEqualTo(new Answer.Accept("ann"));
     assertThat(nobody).isEqualTo(Answer.ABSTAIN);
-    assertThat(List.copyOf(questions))
+    assertThat(server.requests())
+        .map(Request::body)
         .containsExactly(
             "{\"clientId\":\"c\",\"username\":\"ann\",\"password\":\"se\\\"cret\","
                 + "\"address\":\"127.0.0.1:1\",\"listener\":\"test\"}",
@@ -192,7 +159,7 @@ class HttpSourceTest {
           .contains("within 100 ms");
     }
     over.countDown();
-    server.stop(0);
+    server.close();
 
     assertThat(reason(ask("ann", "x"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
@@ -230,6 +197,6 @@ class HttpSourceTest {
     source.authenticate(Tokens.client(), "ann", new byte[] {(byte) 0xFF}, answers::add);
 
     assertThat(reason(answers.remove())).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(questions).isEmpty();
+    assertThat(server.requests()).isEmpty();
   }
 }

@@ -1,6 +1,5 @@
 package io.relais.broker.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.JWSAlgorithm;
@@ -13,11 +12,9 @@ import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.Base64URL;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.protocol.ReasonCode;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +25,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,33 +35,15 @@ class JwkSetTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @TempDir Path folder;
-  private HttpServer issuer;
   private volatile String published = "";
   private volatile int status = 200;
-  private final AtomicInteger fetches = new AtomicInteger();
 
-  @BeforeEach
-  void start() throws IOException {
-    issuer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    issuer.createContext(
-        "/keys",
-        exchange -> {
-          fetches.incrementAndGet();
-          byte[] body = published.getBytes(UTF_8);
-          exchange.sendResponseHeaders(status, body.length);
-          exchange.getResponseBody().write(body);
-          exchange.close();
-        });
-    issuer.start();
-  }
-
-  @AfterEach
-  void stop() {
-    issuer.stop(0);
-  }
+  @AutoClose
+  private final FakeHttpServer issuer =
+      new FakeHttpServer().on("/keys", _ -> new Response(status, published));
 
   private URI url() {
-    return URI.create("http://127.0.0.1:" + issuer.getAddress().getPort() + "/keys");
+    return URI.create(issuer.url() + "/keys");
   }
 
   private JwtSource source(Duration refresh, Duration unknownKeyPause) {
@@ -161,14 +138,14 @@ class JwkSetTest {
       assertThat(Tokens.ask(eager, null, fresh)).isInstanceOf(Answer.Accept.class);
       assertThat(Tokens.refusal(eager, old)).contains("no key matches");
     }
-    int until = fetches.get();
+    int until = issuer.requests().size();
     try (JwtSource patient = source(HOUR, HOUR)) {
       for (int i = 0; i < 5; i++) {
         assertThat(Tokens.refusal(patient, old)).contains("no key matches");
       }
     }
 
-    assertThat(fetches.get() - until).isEqualTo(1);
+    assertThat(issuer.requests().size() - until).isEqualTo(1);
   }
 
   @Test
@@ -196,7 +173,7 @@ class JwkSetTest {
       Answer before = Tokens.ask(source, null, token);
       status = 500;
       String failing = Tokens.refusal(source, unknown);
-      issuer.stop(0);
+      issuer.close();
       String down = Tokens.refusal(source, unknown);
       Answer after = Tokens.ask(source, null, token);
 
@@ -209,7 +186,7 @@ class JwkSetTest {
 
   @Test
   void an_issuer_that_is_down_from_the_start_refuses_tokens_as_unavailable() throws Exception {
-    issuer.stop(0);
+    issuer.close();
     String token = Tokens.signed(JWSAlgorithm.ES256, Tokens.ec("secp256r1").getPrivate(), "k");
 
     try (JwtSource source = source(HOUR, HOUR)) {

@@ -1,25 +1,24 @@
 package io.relais.plugins.http;
 
 import static io.relais.plugins.http.HttpPermissionsSettings.Encoding.JSON;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.broker.access.Client;
 import io.relais.connectors.permissions.PermissionSource;
 import io.relais.connectors.permissions.Permissions;
 import io.relais.connectors.permissions.TopicQuestion;
 import io.relais.plugins.http.HttpPermissionsSettings.Format;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HttpPermissionsTest {
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private volatile String form = "";
-  private @Nullable HttpServer server;
+  @AutoClose private final FakeHttpServer server = new FakeHttpServer().on("/acl", this::respond);
 
   @ParameterizedTest
   @CsvSource(
@@ -133,13 +132,8 @@ class HttpPermissionsTest {
 
   private PermissionSource open(
       String path, Format format, HttpPermissionsSettings.Encoding encoding) throws IOException {
-    var started =
-        HttpServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/acl", this::respond);
-    server = started;
-    started.start();
     return new HttpPermissionsSettings(
-            "http://127.0.0.1:" + started.getAddress().getPort() + path,
+            server.url() + path,
             format,
             encoding,
             List.of(),
@@ -150,22 +144,11 @@ class HttpPermissionsTest {
         .open();
   }
 
-  private void respond(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-      asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + body);
-      exchange.getResponseHeaders().set("Content-Type", "application/x-www-form-urlencoded");
-      exchange.sendResponseHeaders(form.isEmpty() ? 204 : 200, form.isEmpty() ? -1 : form.length());
-      if (!form.isEmpty()) {
-        exchange.getResponseBody().write(form.getBytes(UTF_8));
-      }
-    }
-  }
-
-  @AfterEach
-  void stopServer() {
-    if (server != null) {
-      server.stop(0);
-    }
+  private Response respond(Request request) {
+    asked.add(request.method() + " " + request.uri() + request.body());
+    return new Response(
+        form.isEmpty() ? 204 : 200,
+        form,
+        Map.of("Content-Type", "application/x-www-form-urlencoded"));
   }
 }

@@ -1,17 +1,15 @@
 package io.relais.systemtests.access;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Link;
 import io.relais.testkit.MqttSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,28 +20,18 @@ class SlowLoginTest {
   void who_sent_its_connect_in_time_may_wait_longer_for_the_answer() throws Exception {
     var asked = new CountDownLatch(1);
     var answer = new CountDownLatch(1);
-    HttpServer service =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    service.createContext(
-        "/",
-        exchange -> {
+    FakeHttpServer.Handler login =
+        _ -> {
           asked.countDown();
-          byte[] said = "{\"result\":\"allow\"}".getBytes(UTF_8);
-          try {
-            assertThat(answer.await(20, TimeUnit.SECONDS)).isTrue();
-          } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted", e);
-          }
-          exchange.sendResponseHeaders(200, said.length);
-          exchange.getResponseBody().write(said);
-          exchange.close();
-        });
-    service.start();
-    try (EmbeddedRelais relais =
+          assertThat(answer.await(20, TimeUnit.SECONDS)).isTrue();
+          return new Response(200, "{\"result\":\"allow\"}");
+        };
+    try (var service = new FakeHttpServer().on("/", login);
+        EmbeddedRelais relais =
             EmbeddedRelais.start(
                 "listeners.0.connect-timeout=1s",
                 "authentication.http.timeout=20s",
-                "authentication.http.url=http://127.0.0.1:" + service.getAddress().getPort());
+                "authentication.http.url=" + service.url());
         MqttSocket waits = new MqttSocket("waits", Link.tcp(relais.tcp()), MQTT_3_1_1)) {
       waits.sendConnect("waits", how -> how.username("bob").password("bobs").keepAlive(1));
       assertThat(asked.await(20, TimeUnit.SECONDS)).isTrue();
@@ -58,9 +46,6 @@ class SlowLoginTest {
       waits.expectClosed(); // by its keep-alive, which counts from CONNACK on
       assertThat(Duration.ofNanos(System.nanoTime() - answeredNanos))
           .isGreaterThanOrEqualTo(Duration.ofMillis(1_500));
-    } finally {
-      answer.countDown();
-      service.stop(0);
     }
   }
 }

@@ -7,20 +7,20 @@ import static io.relais.testkit.MqttSocket.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.relais.broker.access.Passwords;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Properties;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.Clients;
 import io.relais.testkit.EachVersion;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TokensTest {
   @TempDir private static Path folder;
   private static KeyPair keys;
-  private static HttpServer service;
+  private static FakeHttpServer service;
   private static EmbeddedRelais relais;
   private Clients clients;
 
@@ -57,32 +57,24 @@ class TokensTest {
                 .formatted(Base64.getEncoder().encodeToString(keys.getPublic().getEncoded())));
     Path users =
         Files.writeString(folder.resolve("users"), "ann:" + Passwords.hash("secret") + "\n");
-    service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    service.createContext(
-        "/login",
-        exchange -> {
-          String asked = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-          String said =
-              asked.contains("\"username\":\"bob\",\"password\":\"bobs\"")
-                  ? "{\"result\":\"allow\",\"acl\":{\"all\":[\"of/%u/#\"]}}"
-                  : "{\"result\":\"deny\"}";
-          exchange.sendResponseHeaders(200, said.length());
-          exchange.getResponseBody().write(said.getBytes(UTF_8));
-          exchange.close();
-        });
-    service.start();
+    service = new FakeHttpServer().on("/login", TokensTest::respondToLogin);
     relais =
         EmbeddedRelais.start(
             "authentication.password-file=" + users,
             "authentication.jwt.public-key=" + key,
-            "authentication.http.url=http://127.0.0.1:%d/login"
-                .formatted(service.getAddress().getPort()));
+            "authentication.http.url=" + service.url() + "/login");
+  }
+
+  private static Response respondToLogin(Request request) {
+    return request.body().contains("\"username\":\"bob\",\"password\":\"bobs\"")
+        ? new Response(200, "{\"result\":\"allow\",\"acl\":{\"all\":[\"of/%u/#\"]}}")
+        : new Response(200, "{\"result\":\"deny\"}");
   }
 
   @AfterAll
   static void stop() {
     relais.close();
-    service.stop(0);
+    service.close();
   }
 
   @BeforeEach

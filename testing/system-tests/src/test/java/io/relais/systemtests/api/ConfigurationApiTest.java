@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import io.relais.node.builtin.Isolation;
 import io.relais.protocol.Packet;
 import io.relais.protocol.Property;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.server.Relais;
 import io.relais.server.config.ConfigurationLoader;
 import io.relais.server.config.ConfigurationLoader.Sources;
@@ -467,19 +468,15 @@ class ConfigurationApiTest {
   @Test
   void a_sink_uses_a_changed_secret_after_a_reload() throws IOException {
     List<String> tokens = new CopyOnWriteArrayList<>();
-    HttpServer service =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    service.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            exchange.getRequestBody().readAllBytes();
-            tokens.add(exchange.getRequestHeaders().getFirst("Authorization"));
-            exchange.sendResponseHeaders(204, -1);
-          }
-        });
-    service.start();
-    open.add(() -> service.stop(0));
+    FakeHttpServer service =
+        new FakeHttpServer()
+            .on(
+                "/",
+                request -> {
+                  tokens.add(request.header("Authorization"));
+                  return new Response(204);
+                });
+    open.add(service);
     String yaml =
         ONE_LISTENER
             + """
@@ -487,7 +484,7 @@ class ConfigurationApiTest {
               sinks: {db: {type: http, url: 'http://127.0.0.1:%d', token: first, batch-time: 0s}}
               rules: {a: {filter: a, to: [db]}}
             """
-                .formatted(service.getAddress().getPort());
+                .formatted(service.port());
     Relais relais = start(yaml);
     MqttSocket client = clients(port(relais, 0)).connected(MQTT_5);
     client.publish("a", "1", 1);

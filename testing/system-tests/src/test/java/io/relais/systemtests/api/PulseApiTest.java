@@ -5,17 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
 import io.relais.protocol.Packet;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -205,26 +204,18 @@ class PulseApiTest {
   @Test
   void metrics_are_posted_to_a_collector_with_its_headers() throws Exception {
     BlockingQueue<Post> posts = new LinkedBlockingQueue<>();
-    HttpServer collector =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    collector.createContext(
-        "/v1/metrics",
-        exchange -> {
-          if (!"application/json".equals(exchange.getRequestHeaders().getFirst("Content-Type"))) {
-            exchange.sendResponseHeaders(415, -1); // as a receiver that was made for 1.0.0
-            return;
+    FakeHttpServer.Handler receiver =
+        request -> {
+          if (!request.header("Content-Type").equals("application/json")) {
+            return new Response(415); // as a receiver that was made for 1.0.0
           }
           posts.add(
-              new Post(
-                  String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
-                  Json.MAPPER.readTree(exchange.getRequestBody().readAllBytes())));
-          exchange.sendResponseHeaders(posts.size() == 1 ? 503 : 200, -1);
-          exchange.close();
-        });
-    collector.start();
-    try {
+              new Post(request.header("Authorization"), Json.MAPPER.readTree(request.body())));
+          return new Response(posts.size() == 1 ? 503 : 200);
+        };
+    try (var collector = new FakeHttpServer().on("/v1/metrics", receiver)) {
       relais.restart(
-          "metrics.otlp.url=http://127.0.0.1:" + collector.getAddress().getPort() + "/v1/metrics",
+          "metrics.otlp.url=" + collector.url() + "/v1/metrics",
           "metrics.otlp.interval=1s",
           "metrics.otlp.headers=Authorization: Bearer of tests");
       clients.connected(MQTT_5).publish("a", "abc", 0);
@@ -249,8 +240,6 @@ class PulseApiTest {
           .isEqualTo("reason");
       JsonNode connected = metric(all, "relais.clients.connected");
       assertThat(connected.at("/gauge/dataPoints/0/asDouble").doubleValue()).isEqualTo(1);
-    } finally {
-      collector.stop(0);
     }
   }
 

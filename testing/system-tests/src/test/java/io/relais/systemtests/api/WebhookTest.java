@@ -4,20 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.relais.broker.Tap;
 import io.relais.features.webhooks.Webhook;
 import io.relais.features.webhooks.WebhookScope;
 import io.relais.features.webhooks.WebhookSettings;
 import io.relais.formats.tls.ClientTls;
 import io.relais.runtime.Clock;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.server.config.WebhookEvent;
 import io.relais.storage.Message;
 import io.relais.systemtests.clients.Certificates;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WebhookTest {
   private Certificates files;
   private final BlockingQueue<String> bodies = new LinkedBlockingQueue<>();
-  private HttpsServer service;
+  private FakeHttpServer service;
   private final List<Webhook> open = new ArrayList<>();
   private final List<Tap> taps = new ArrayList<>();
 
@@ -48,24 +46,20 @@ class WebhookTest {
   void start() throws IOException {
     files = Certificates.make(folder);
     var context = new ClientTls(null, files.certificate(), files.key()).context();
-    service = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    service.setHttpsConfigurator(new HttpsConfigurator(context));
-    service.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            bodies.add(
-                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-            exchange.sendResponseHeaders(204, -1);
-          }
-        });
-    service.start();
+    service =
+        new FakeHttpServer(context)
+            .on(
+                "/",
+                request -> {
+                  bodies.add(request.body());
+                  return new Response(204);
+                });
   }
 
   @AfterEach
   void close() {
     open.forEach(Webhook::close);
-    service.stop(0);
+    service.close();
   }
 
   private Webhook webhook(@Nullable Path ca) throws IOException {
@@ -73,7 +67,7 @@ class WebhookTest {
         new Webhook(
             new WebhookSettings(
                 "test",
-                URI.create("https://localhost:" + service.getAddress().getPort() + "/"),
+                URI.create("https://localhost:" + service.port() + "/"),
                 List.of(WebhookEvent.CLIENT_CONNECTED),
                 List.of(),
                 List.of(),

@@ -4,16 +4,15 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
 import io.relais.protocol.Property;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.Clients;
 import io.relais.testkit.MqttSocket;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,10 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,12 +35,10 @@ class WebhooksTest {
     int status(int number) throws InterruptedException;
   }
 
-  private final HttpServer service;
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  @AutoClose private final FakeHttpServer service = new FakeHttpServer().on("/hook", this::answer);
   private final CountDownLatch over = new CountDownLatch(1);
   private final AtomicInteger requests = new AtomicInteger();
   private final List<JsonNode> taken = new CopyOnWriteArrayList<>();
-  private final List<String> credentials = new CopyOnWriteArrayList<>();
   private volatile Manner manner = number -> 204;
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
@@ -51,33 +47,17 @@ class WebhooksTest {
 
   @TempDir private Path folder;
 
-  WebhooksTest() throws IOException {
-    service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    service.createContext("/hook", this::answer);
-    service.setExecutor(threads);
-    service.start();
-  }
-
-  private void answer(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      byte[] body = exchange.getRequestBody().readAllBytes();
-      credentials.add(String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
-      int status = manner.status(requests.incrementAndGet());
-      if (status < 300) {
-        Json.MAPPER.readTree(body).forEach(taken::add);
-      }
-      exchange.sendResponseHeaders(status, -1);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private Response answer(Request request) throws InterruptedException {
+    int status = manner.status(requests.incrementAndGet());
+    if (status < 300) {
+      Json.MAPPER.readTree(request.body()).forEach(taken::add);
     }
+    return new Response(status);
   }
 
   @AfterEach
   void close() {
     over.countDown();
-    relais.close(); // before the service that it calls
-    service.stop(0);
-    threads.shutdownNow();
   }
 
   private void hook(String... settings) {
@@ -85,8 +65,7 @@ class WebhooksTest {
         new ArrayList<>(
             List.of(
                 "webhooks.0.name=test",
-                "webhooks.0.url=http://127.0.0.1:%d/hook?key=secret"
-                    .formatted(service.getAddress().getPort()),
+                "webhooks.0.url=" + service.url() + "/hook?key=secret",
                 "webhooks.0.retry-wait=1ms",
                 "webhooks.0.batch-time=5ms"));
     for (String setting : settings) {
@@ -133,7 +112,9 @@ class WebhooksTest {
             "client.disconnected");
     assertThat(taken)
         .allSatisfy(event -> assertThat(event.get("clientId").stringValue()).isEqualTo("press-7"));
-    assertThat(credentials).containsOnly("Bearer abc");
+    assertThat(service.requests())
+        .map(request -> request.header("Authorization"))
+        .containsOnly("Bearer abc");
     assertThat(count("sentEvents")).isEqualTo(5);
     assertThat(state().toString()).doesNotContain("secret").doesNotContain("abc");
     assertThat(api.get("/metrics").body())

@@ -10,7 +10,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
 import io.relais.connectors.Remote;
 import io.relais.connectors.directory.HashFormat;
 import io.relais.formats.tls.ClientTls;
@@ -18,6 +17,8 @@ import io.relais.plugins.sql.SqlDirectory;
 import io.relais.plugins.sql.SqlQuery;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Certificates;
@@ -30,7 +31,6 @@ import io.relais.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -344,11 +344,10 @@ class DirectoriesTest {
 
   @Test
   void only_an_unknown_user_reaches_the_next_source() throws IOException {
-    var service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    service.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
-    service.start();
-    String allowsAll = "authentication.http.url=http://127.0.0.1:" + service.getAddress().getPort();
-    try (var working = relais(Kind.MARIADB, allowsAll, "authentication.http.timeout=30s");
+    FakeHttpServer service = new FakeHttpServer().on("/", _ -> new Response(204));
+    String allowsAll = "authentication.http.url=" + service.url();
+    try (service;
+        var working = relais(Kind.MARIADB, allowsAll, "authentication.http.timeout=30s");
         var broken =
             relais(
                 Kind.MARIADB,
@@ -360,8 +359,6 @@ class DirectoriesTest {
       }
       assertThat(login(working, "damaged", "secret")).isEqualTo(SERVER_UNAVAILABLE);
       assertThat(login(broken, "nobody", "any")).isEqualTo(SERVER_UNAVAILABLE);
-    } finally {
-      service.stop(0);
     }
   }
 

@@ -4,27 +4,23 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
 import io.relais.broker.count.Counter;
 import io.relais.protocol.Packet;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.cluster.MemoryCluster;
 import io.relais.testkit.MqttSocket;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Permissions change in a web service while clients are connected.
@@ -38,43 +34,24 @@ class HttpPermissionSourceTest {
   /// Each response about a user whose name begins with `device` takes one permit.
   private final Semaphore deviceResponses = new Semaphore(1_000);
 
-  private HttpServer service;
+  @AutoClose
+  private final FakeHttpServer service =
+      new FakeHttpServer().on("/", this::respond).on("/login", _ -> new Response(204));
 
-  @BeforeEach
-  void startService() throws IOException {
-    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    service = HttpServer.create(address, 100, "/", this::respond);
-    service.createContext(
-        "/login",
-        exchange -> {
-          exchange.getRequestBody().readAllBytes();
-          exchange.sendResponseHeaders(204, -1);
-        });
-    service.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
-    service.start();
-  }
-
-  private void respond(HttpExchange exchange) throws IOException {
-    String user = Json.MAPPER.readTree(exchange.getRequestBody()).get("username").asString();
+  private Response respond(Request request) throws InterruptedException {
+    String user = Json.MAPPER.readTree(request.body()).get("username").asString();
     requestedUsers.add(user);
     if (user.startsWith("device")) {
-      deviceResponses.acquireUninterruptibly();
+      deviceResponses.acquire();
     }
-    exchange.sendResponseHeaders(deniedUsers.contains(user) ? 403 : 204, -1);
-  }
-
-  @AfterEach
-  void stopService() {
-    deviceResponses.release(1_000);
-    service.stop(0);
+    return new Response(deniedUsers.contains(user) ? 403 : 204);
   }
 
   private String[] settings(String cacheTime) {
-    String url = "http://127.0.0.1:" + service.getAddress().getPort();
     return new String[] {
-      "authentication.http.url=" + url + "/login",
+      "authentication.http.url=" + service.url() + "/login",
       "authorization.sources.0.type=http",
-      "authorization.sources.0.url=" + url,
+      "authorization.sources.0.url=" + service.url(),
       "authorization.sources.0.timeout=1m",
       "authorization.sources.0.cache-time=" + cacheTime
     };

@@ -8,8 +8,9 @@ import static io.relais.systemtests.telemetry.Asking.soon;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.relais.protocol.Properties;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Certificates;
@@ -430,38 +431,25 @@ class KafkaTest {
                         .withoutPadding()
                         .encodeToString(Api.json(part).getBytes(UTF_8)))
             .collect(Collectors.joining("."));
-    var issuer = HttpServer.create(new InetSocketAddress(server.address().getAddress(), 0), 0);
-    issuer.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            exchange.sendResponseHeaders(
-                "Basic YTpi".equals(exchange.getRequestHeaders().getFirst("Authorization"))
-                    ? 200
-                    : 401,
-                0);
-            exchange
-                .getResponseBody()
-                .write(Api.json("{'access_token':'" + token + "'}").getBytes(UTF_8));
-          }
-        });
-    issuer.start();
-    try (var relais =
-        EmbeddedRelais.start(
-            keys(
-                "telemetry.sinks.file. %1$s properties-file=%2$s telemetry.sinks.token. %1$s %3$s password=b telemetry.sinks.wrong. %1$s %3$s password=guessed",
-                "type=kafka url=kafkas://127.0.0.1:%d topic=none ca=%s"
-                    .formatted(SECURE_PORT, files.authority()),
-                file,
-                "sasl=oauthbearer username=a token-url=http://127.0.0.1:"
-                    + issuer.getAddress().getPort()))) {
+    FakeHttpServer.Handler tokenEndpoint =
+        request ->
+            new Response(
+                request.header("Authorization").equals("Basic YTpi") ? 200 : 401,
+                Api.json("{'access_token':'" + token + "'}"));
+    try (var issuer = new FakeHttpServer().on("/", tokenEndpoint);
+        var relais =
+            EmbeddedRelais.start(
+                keys(
+                    "telemetry.sinks.file. %1$s properties-file=%2$s telemetry.sinks.token. %1$s %3$s password=b telemetry.sinks.wrong. %1$s %3$s password=guessed",
+                    "type=kafka url=kafkas://127.0.0.1:%d topic=none ca=%s"
+                        .formatted(SECURE_PORT, files.authority()),
+                    file,
+                    "sasl=oauthbearer username=a token-url=" + issuer.url()))) {
       Api api = Api.ready(relais);
 
       assertThat(api.post("/api/v1/sinks/file/test", "").body()).contains("Kafka is reachable");
       assertThat(api.post("/api/v1/sinks/token/test", "").body()).contains("Kafka is reachable");
       assertThat(api.post("/api/v1/sinks/wrong/test", "").body()).contains("responded with 401");
-    } finally {
-      issuer.stop(0);
     }
   }
 }

@@ -13,8 +13,6 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServer;
 import com.unboundid.ldap.listener.InMemoryDirectoryServerConfig;
 import com.unboundid.ldap.listener.InMemoryListenerConfig;
@@ -24,6 +22,8 @@ import com.unboundid.ldap.sdk.SimpleBindRequest;
 import io.relais.formats.tls.ClientTls;
 import io.relais.protocol.Packet;
 import io.relais.protocol.ReasonCode;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.systemtests.clients.Certificates;
@@ -32,7 +32,6 @@ import io.relais.testkit.Clients;
 import io.relais.testkit.RelaisProcess;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,43 +127,26 @@ class LoginServicesTest {
                 Api.json(
                     "{'sub': 'ann', 'exp': 4000000000, 'realm_access': {'roles': ['night', null]}}")));
     token.sign(new ECDSASigner(key));
-    var service = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    service.setHttpsConfigurator(
-        new HttpsConfigurator(new ClientTls(null, files.certificate(), files.key()).context()));
-    service.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            exchange.sendResponseHeaders(200, 0);
-            exchange
-                .getResponseBody()
-                .write(
-                    Api.json(
-                            "{'result': '%s', 'keys': [{'kty': 'EC', 'crv': 'new'}, 7, %s]}"
-                                .formatted(
-                                    exchange.getRequestHeaders().getFirst("X-Result"),
-                                    key.toPublicJWK()))
-                        .getBytes(UTF_8));
-          }
-        });
-    service.start();
-    try (var relais =
-        EmbeddedRelais.start(
-            keys(
-                """
+    var tls = new ClientTls(null, files.certificate(), files.key()).context();
+    String body = Api.json("{'result': '%s', 'keys': [{'kty': 'EC', 'crv': 'new'}, 7, %s]}");
+    FakeHttpServer.Handler handler =
+        request -> new Response(200, body.formatted(request.header("X-Result"), key.toPublicJWK()));
+    try (var service = new FakeHttpServer(tls).on("/", handler);
+        var relais =
+            EmbeddedRelais.start(
+                keys(
+                    """
     authentication.jwt. jwks=%1$s ca=%2$s groups-claim=realm_access.roles
     authentication.http. url=%1$s ca=%2$s timeout=30s headers.0.name=X-Result headers.0.value=allow
     authorization.rules.0. effect=allow action=all filter=a group=night
     """,
-                "https://127.0.0.1:" + service.getAddress().getPort(), files.authority()))) {
+                    service.url(), files.authority()))) {
       var ann = relais.clients().open(MQTT_5).timeout(ProcessCluster.TIMEOUT);
       ann.connect("ann", how -> how.username("ann").password(token.serialize()));
       ann.sendPublish("a", "1", 1, 1);
 
       assertThat(ann.expect(Packet.Puback.class).reason().isError()).isFalse();
       assertThat(login(relais, "bob", "any")).isEqualTo(ReasonCode.SUCCESS);
-    } finally {
-      service.stop(0);
     }
   }
 

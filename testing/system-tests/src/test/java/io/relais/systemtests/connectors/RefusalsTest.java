@@ -2,23 +2,22 @@ package io.relais.systemtests.connectors;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.telemetry.Asking.soon;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
 import io.relais.testkit.MqttSocket;
 import io.relais.testkit.ServerProcess;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,39 +28,30 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RefusalsTest {
   private static final Pattern NUMBER = Pattern.compile("\"(?:value|payload)\":\"?(-?\\d+)");
 
-  private final HttpServer service =
-      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-  private final String url = "http://127.0.0.1:" + service.getAddress().getPort();
+  @AutoClose private final FakeHttpServer service = new FakeHttpServer().on("/", this::respond);
+  private final String url = service.url();
   private final List<Integer> taken = new CopyOnWriteArrayList<>();
   private volatile ToIntFunction<List<Integer>> status = _ -> 204;
   private EmbeddedRelais relais;
   private Api api;
 
-  RefusalsTest() throws IOException {
-    service.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            List<Integer> numbers =
-                NUMBER
-                    .matcher(new String(exchange.getRequestBody().readAllBytes(), UTF_8))
-                    .results()
-                    .map(one -> Integer.valueOf(one.group(1)))
-                    .toList();
-            int answer = numbers.isEmpty() ? 204 : status.applyAsInt(numbers);
-            if (answer == 204) {
-              taken.addAll(numbers);
-            }
-            exchange.sendResponseHeaders(answer, -1);
-          }
-        });
-    service.start();
+  private Response respond(Request request) {
+    List<Integer> numbers =
+        NUMBER
+            .matcher(request.body())
+            .results()
+            .map(match -> Integer.valueOf(match.group(1)))
+            .toList();
+    int answer = numbers.isEmpty() ? 204 : status.applyAsInt(numbers);
+    if (answer == 204) {
+      taken.addAll(numbers);
+    }
+    return new Response(answer);
   }
 
   @AfterEach
   void stop() {
     relais.close();
-    service.stop(0);
   }
 
   private MqttSocket start(String list) {

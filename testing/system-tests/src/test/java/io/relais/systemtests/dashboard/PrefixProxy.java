@@ -1,9 +1,9 @@
 package io.relais.systemtests.dashboard;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -13,40 +13,27 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Map;
 
 /// Serves a node below a path, and a page with it in a frame, as the ingress of Home Assistant
 /// does.
 final class PrefixProxy implements AutoCloseable {
   static final String PREFIX = "/api/hassio_ingress/abc";
 
-  private final HttpServer server =
-      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+  private final FakeHttpServer server = new FakeHttpServer();
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  PrefixProxy(InetSocketAddress node) throws IOException {
-    server.setExecutor(Thread::startVirtualThread);
-    server.createContext(PREFIX, exchange -> forward(exchange, node));
-    server.createContext(
-        "/panel",
-        exchange -> {
-          try (exchange) {
-            exchange.getResponseHeaders().set("Content-Type", "text/html");
-            exchange.sendResponseHeaders(200, 0);
-            exchange
-                .getResponseBody()
-                .write(
-                    ("<link rel=icon href=data:,><input><iframe width=1300 height=800 src='"
-                            + PREFIX
-                            + "/boards/Home'></iframe>")
-                        .getBytes(UTF_8));
-          }
-        });
-    server.start();
+  PrefixProxy(InetSocketAddress node) {
+    String panel =
+        "<link rel=icon href=data:,><input><iframe width=1300 height=800 src='%s/boards/Home'></iframe>"
+            .formatted(PREFIX);
+    server.on("/panel", _ -> new Response(200, panel, Map.of("Content-Type", "text/html")));
+    server.onExchange(PREFIX, exchange -> forward(exchange, node));
   }
 
   InetSocketAddress address() {
-    return server.getAddress();
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
   }
 
   private void forward(HttpExchange exchange, InetSocketAddress node) throws IOException {
@@ -85,6 +72,6 @@ final class PrefixProxy implements AutoCloseable {
   @Override
   public void close() {
     client.shutdownNow();
-    server.stop(0);
+    server.close();
   }
 }

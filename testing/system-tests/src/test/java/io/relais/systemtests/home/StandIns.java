@@ -3,10 +3,11 @@ package io.relais.systemtests.home;
 import static io.relais.systemtests.api.Api.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
 import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.testkit.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URLDecoder;
@@ -35,59 +35,53 @@ public final class StandIns implements AutoCloseable {
 
   volatile boolean isDown;
   private volatile @Nullable SSLContext mailTls;
-  private final HttpServer web;
+  private final FakeHttpServer web = new FakeHttpServer().on("/", this::answer);
   private final ServerSocket mail;
 
   public StandIns() {
     try {
-      web = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       mail = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    web.createContext("/", this::answer);
-    web.start();
     Thread.ofVirtual().start(this::takeMail);
   }
 
   public String url() {
-    return "http://127.0.0.1:" + web.getAddress().getPort();
+    return web.url();
   }
 
   String mailUrl() {
     return "smtp://127.0.0.1:" + mail.getLocalPort();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
-    String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-    String path = exchange.getRequestURI().getPath();
+  private Response answer(Request request) {
+    String body = request.body();
+    String path = request.path();
     if (isDown) {
-      reply(exchange, 429, "{'code': 42901, 'http': 429, 'error': 'limit reached'}");
+      return reply(429, "{'code': 42901, 'http': 429, 'error': 'limit reached'}");
     } else if (path.equals("/bot1:right-token/sendMessage")
         && Json.MAPPER.readTree(body).has("chat_id")) {
       messages.add("telegram " + Json.MAPPER.readTree(body).get("text").asString());
-      reply(exchange, 200, "{'ok': true}");
+      return reply(200, "{'ok': true}");
     } else if (path.startsWith("/bot")) {
-      reply(exchange, 401, "{'ok': false, 'error_code': 401, 'description': 'Unauthorized'}");
+      return reply(401, "{'ok': false, 'error_code': 401, 'description': 'Unauthorized'}");
     } else if (path.equals("/services/right-token")) {
       messages.add("slack " + Json.MAPPER.readTree(body).get("text").asString());
-      reply(exchange, 200, "ok");
+      return reply(200, "ok");
     } else if (path.startsWith("/services/")) {
-      reply(exchange, 404, "no_service");
+      return reply(404, "no_service");
     } else if (path.equals("/private")
-        && !"Bearer right-token".equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
-      reply(exchange, 403, "{'code': 40301, 'http': 403, 'error': 'forbidden'}");
+        && !request.header("Authorization").equals("Bearer right-token")) {
+      return reply(403, "{'code': 40301, 'http': 403, 'error': 'forbidden'}");
     } else {
       messages.add("ntfy " + body);
-      reply(exchange, 200, "{'event': 'message'}");
+      return reply(200, "{'event': 'message'}");
     }
   }
 
-  private static void reply(HttpExchange exchange, int status, String body) throws IOException {
-    try (exchange) {
-      exchange.sendResponseHeaders(status, 0);
-      exchange.getResponseBody().write(json(body).getBytes(UTF_8));
-    }
+  private static Response reply(int status, String body) {
+    return new Response(status, json(body));
   }
 
   private void takeMail() {
@@ -157,7 +151,7 @@ public final class StandIns implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    web.stop(0);
+    web.close();
     mail.close();
   }
 }

@@ -4,17 +4,17 @@ import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.telemetry.Asking.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.testkit.ServerProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -22,29 +22,19 @@ import tools.jackson.databind.JsonNode;
 /// A node announces itself to a stand-in of the API of Home Assistant's Supervisor.
 class SupervisorTest {
   private final Map<String, JsonNode> posted = new ConcurrentHashMap<>();
+  @AutoClose private final FakeHttpServer supervisor = new FakeHttpServer().on("/", this::answer);
 
-  private void answer(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      boolean isTaken =
-          exchange.getRequestMethod().equals("POST")
-              && "Bearer t".equals(exchange.getRequestHeaders().getFirst("Authorization"));
-      if (isTaken) {
-        posted.put(
-            exchange.getRequestURI().getPath(), Json.MAPPER.readTree(exchange.getRequestBody()));
-      }
-      exchange.sendResponseHeaders(isTaken ? 200 : 400, 0);
-      Json.MAPPER.writeValue(
-          exchange.getResponseBody(), Map.of("result", isTaken ? "ok" : "error"));
+  private Response answer(Request request) {
+    if (!request.method().equals("POST") || !request.header("Authorization").equals("Bearer t")) {
+      return new Response(400, "{\"result\":\"error\"}");
     }
+    posted.put(request.path(), Json.MAPPER.readTree(request.body()));
+    return new Response(200, "{\"result\":\"ok\"}");
   }
 
   @Test
   void home_assistant_and_its_apps_get_logins_that_outlast_a_restart(@TempDir Path data)
       throws IOException {
-    var supervisor =
-        HttpServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::answer);
-    supervisor.start();
     int port = ServerProcess.freePort();
     String[] settings = {
       "store=disk",
@@ -52,7 +42,7 @@ class SupervisorTest {
       "listeners.0.bind=0.0.0.0:" + port,
       "home-assistant.host=local-relais",
       "home-assistant.token=t",
-      "home-assistant.supervisor=http://127.0.0.1:" + supervisor.getAddress().getPort()
+      "home-assistant.supervisor=" + supervisor.url()
     };
     try (var relais = EmbeddedRelais.start(settings)) {
       soon(() -> assertThat(posted).containsOnlyKeys("/services/mqtt", "/discovery"));
@@ -73,8 +63,6 @@ class SupervisorTest {
                     with.username(login.findPath("username").asString())
                         .password(login.findPath("password").asString()));
       }
-    } finally {
-      supervisor.stop(0);
     }
   }
 }

@@ -3,21 +3,22 @@ package io.relais.systemtests.online;
 import static io.relais.systemtests.api.Api.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.relais.api.Json;
 import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.clients.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
@@ -25,54 +26,53 @@ import tools.jackson.databind.JsonNode;
 
 /// Stands before [Pebble], and adds what Debian's version lacks: failures, and renewal information.
 final class AcmeProxy implements AutoCloseable {
+  private static final Map<String, String> JSON_TYPE = Map.of("Content-Type", "application/json");
+
   volatile boolean failsDownloads;
   final AtomicBoolean revokesOne = new AtomicBoolean();
   final AtomicBoolean dropsOneOrder = new AtomicBoolean();
   final List<String> askedAbout = new CopyOnWriteArrayList<>();
   final List<String> replaced = new CopyOnWriteArrayList<>();
 
-  private final HttpsServer server;
+  private final FakeHttpServer server;
   private final SSLContext tls;
   private final int target;
 
   AcmeProxy(Certificates own, int target) throws IOException {
     this.target = target;
     tls = new ClientTls(own.authority(), own.certificate(), own.key()).context();
-    server =
-        HttpsServer.create(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", this::answer);
-    server.setHttpsConfigurator(new HttpsConfigurator(tls));
-    server.start();
+    server = new FakeHttpServer(tls).on("/", this::answer);
   }
 
   String url() {
-    return "https://127.0.0.1:" + server.getAddress().getPort();
+    return server.url();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
-    String path = exchange.getRequestURI().getPath();
-    String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-    exchange.getResponseHeaders().set("Content-Type", "application/json");
+  private Response answer(Request request) throws IOException {
+    String path = request.path();
+    String body = request.body();
     if (path.equals("/order-plz") && dropsOneOrder.getAndSet(false)) {
       throw new IOException("The proxy closes the connection");
     } else if (path.startsWith("/certZ/") && failsDownloads) {
-      reply(exchange, 503, "{}");
+      return new Response(503, "{}", JSON_TYPE);
     } else if (path.startsWith("/ari/")) {
 
       Instant start = Instant.now().plus(Duration.ofDays(revokesOne.getAndSet(false) ? -1 : 3));
       askedAbout.add(path.substring("/ari/".length()));
-      reply(
-          exchange,
+      return new Response(
           200,
           json(
               "{'suggestedWindow': {'start': '%s', 'end': '%s'}}"
-                  .formatted(start, start.plusSeconds(60))));
+                  .formatted(start, start.plusSeconds(60))),
+          JSON_TYPE);
     } else if (path.equals("/order-plz") && payload(body).has("replaces")) {
       replaced.add(payload(body).get("replaces").asString());
-      exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
-      reply(exchange, 409, json("{'type': 'urn:ietf:params:acme:error:alreadyReplaced'}"));
+      return new Response(
+          409,
+          json("{'type': 'urn:ietf:params:acme:error:alreadyReplaced'}"),
+          Map.of("Content-Type", "application/problem+json"));
     } else {
-      forward(exchange, path, body);
+      return forward(request.method(), path, body);
     }
   }
 
@@ -82,45 +82,32 @@ final class AcmeProxy implements AutoCloseable {
   }
 
   /// Pebble makes its URLs from the header `Host`, which the JDK's client does not let us set.
-  private void forward(HttpExchange exchange, String path, String body) throws IOException {
+  private Response forward(String method, String path, String body) throws IOException {
     try (Socket socket =
         tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), target)) {
       socket
           .getOutputStream()
           .write(
               "%s %s HTTP/1.0\r\nHost: %s\r\nUser-Agent: test\r\nContent-Type: application/jose+json\r\nContent-Length: %d\r\n\r\n%s"
-                  .formatted(
-                      exchange.getRequestMethod(),
-                      path,
-                      URI.create(url()).getAuthority(),
-                      body.length(),
-                      body)
+                  .formatted(method, path, URI.create(url()).getAuthority(), body.length(), body)
                   .getBytes(UTF_8));
       String[] answer =
           new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+      var headers = new HashMap<>(JSON_TYPE);
       answer[0]
           .lines()
           .skip(1)
           .map(line -> line.split(": ", 2))
-          .forEach(header -> exchange.getResponseHeaders().set(header[0], header[1]));
-      reply(
-          exchange,
+          .forEach(header -> headers.put(header[0], header[1]));
+      return new Response(
           Integer.parseInt(answer[0].split(" ", 3)[1]),
-          answer[1].replace(
-              "\"newOrder\"", json("'renewalInfo': '" + url() + "/ari', 'newOrder'")));
-    }
-  }
-
-  private static void reply(HttpExchange exchange, int status, String body) throws IOException {
-    try (exchange) {
-      byte[] bytes = body.getBytes(UTF_8);
-      exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
-      exchange.getResponseBody().write(bytes);
+          answer[1].replace("\"newOrder\"", json("'renewalInfo': '" + url() + "/ari', 'newOrder'")),
+          headers);
     }
   }
 
   @Override
   public void close() {
-    server.stop(0);
+    server.close();
   }
 }

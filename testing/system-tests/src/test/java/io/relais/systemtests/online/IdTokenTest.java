@@ -14,13 +14,11 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.systemtests.EmbeddedRelais;
 import io.relais.systemtests.api.Api;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Instant;
@@ -31,7 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,12 +39,11 @@ import org.junit.jupiter.api.io.TempDir;
 class IdTokenTest {
   private final Map<String, Object> answers = new ConcurrentHashMap<>();
   private final ECKey key = new ECKeyGenerator(Curve.P_256).generate();
-  private final HttpServer provider =
-      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-  private final String issuer = "http://127.0.0.1:" + provider.getAddress().getPort();
+  @AutoClose private final FakeHttpServer provider = new FakeHttpServer();
+  private final String issuer = provider.url();
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start(settings());
 
-  IdTokenTest() throws IOException, JOSEException {
+  IdTokenTest() throws JOSEException {
     answers.put(
         "/.well-known/openid-configuration",
         Map.of(
@@ -62,21 +59,9 @@ class IdTokenTest {
             issuer + "/keys"));
     answers.put("/keys", new JWKSet(key).toJSONObject());
     answers.put("/me", Map.of("sub", "17"));
-    provider.createContext(
+    provider.on(
         "/",
-        exchange -> {
-          try (exchange) {
-            exchange.sendResponseHeaders(200, 0);
-            Json.MAPPER.writeValue(
-                exchange.getResponseBody(), answers.get(exchange.getRequestURI().getPath()));
-          }
-        });
-    provider.start();
-  }
-
-  @AfterEach
-  void stop() {
-    provider.stop(0);
+        request -> new Response(200, Json.MAPPER.writeValueAsString(answers.get(request.path()))));
   }
 
   private String[] settings(String... more) {
@@ -196,7 +181,7 @@ class IdTokenTest {
     answers.put("/.well-known/openid-configuration", Map.of("issuer", "https://id.example.com"));
     assertThat(api.post(start, "").is(503).text("detail"))
         .contains("reports its issuer as https://id.example.com");
-    provider.stop(0);
+    provider.close();
     assertThat(api.post(start, "").is(503).text("detail")).contains("Cannot reach the provider");
     Api.ready(relais).get("/api/v1/accounts").is(200);
   }

@@ -4,17 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpHandlers;
-import com.sun.net.httpserver.HttpServer;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.testkit.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -76,19 +74,16 @@ final class Chart implements AutoCloseable {
     yaml.writeValue(
         copy.resolve("values.yaml"),
         withoutNulls(yaml.readerForUpdating(merged).readValue(values)));
-    HttpServer api = api(secrets);
-    try {
+    try (FakeHttpServer api = api(secrets)) {
       String kubeconfig =
           """
           current-context: a
           contexts: [{ name: a, context: { cluster: a } }]
           clusters: [{ name: a, cluster: { server: "http://127.0.0.1:%d" } }]
           """
-              .formatted(api.getAddress().getPort());
+              .formatted(api.port());
       Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
       runHelm(copy);
-    } finally {
-      api.stop(0);
     }
     return Files.readString(manifestsOf(copy));
   }
@@ -102,22 +97,20 @@ final class Chart implements AutoCloseable {
   }
 
   /// Answers the chart's `lookup`, which would otherwise ask the Kubernetes of the developer.
-  private static HttpServer api(JsonNode... secrets) throws IOException {
-    var json = Headers.of("Content-Type", "application/json");
+  private static FakeHttpServer api(JsonNode... secrets) {
+    var json = Map.of("Content-Type", "application/json");
     String kinds =
         """
         {"resources": [{"name": "secrets", "kind": "Secret", "namespaced": true}]}
         """;
-    HttpServer api =
-        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    api.createContext("/api/v1", HttpHandlers.of(200, json, kinds));
-    api.createContext("/api/v1/namespaces", HttpHandlers.of(404, Headers.of(), ""));
+    var api = new FakeHttpServer();
+    api.on("/api/v1", _ -> new Response(200, kinds, json));
+    api.on("/api/v1/namespaces", _ -> new Response(404));
     for (JsonNode secret : secrets) {
-      api.createContext(
+      api.on(
           "/api/v1/namespaces/relais/secrets/" + secret.at("/metadata/name").asString(),
-          HttpHandlers.of(200, json, secret.toString()));
+          _ -> new Response(200, secret.toString(), json));
     }
-    api.start();
     return api;
   }
 

@@ -1,24 +1,23 @@
 package io.relais.systemtests.sinks;
 
 import static io.relais.systemtests.sinks.Writing.point;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpServer;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Response;
 import io.relais.spi.Point;
 import io.relais.spi.Point.Field;
 import io.relais.spi.Sink;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,49 +36,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AnswersTest {
   private static final String TOKEN = "hunter2";
 
-  private record Request(String target, Headers headers, String body) {}
+  private static final Response OK = new Response(204);
 
-  private record Answer(int status, String body) {
-    static final Answer OK = new Answer(204, "");
-  }
-
-  private final HttpServer server =
-      HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-  private final List<Request> requests = new CopyOnWriteArrayList<>();
+  @AutoClose private final FakeHttpServer server = new FakeHttpServer();
   private final List<String> accepted = new CopyOnWriteArrayList<>();
   private final List<Writing> opened = new ArrayList<>();
-
-  AnswersTest() throws IOException {
-    server.start();
-  }
 
   @AfterEach
   void stop() {
     opened.forEach(Writing::close);
-    server.stop(0);
   }
 
-  private Writing sink(String kind, Function<String, Answer> answers) {
-    server.createContext(
+  private Writing sink(String kind, Function<String, Response> answers) {
+    server.on(
         "/",
-        exchange -> {
-          try (exchange) {
-            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-            requests.add(
-                new Request(
-                    exchange.getRequestURI().toString(), exchange.getRequestHeaders(), body));
-            Answer answer = answers.apply(body);
-            if (answer.equals(Answer.OK)) {
-              accepted.add(body);
-            }
-            exchange.getResponseHeaders().set("Location", "/elsewhere");
-            exchange.sendResponseHeaders(answer.status(), answer.body().isEmpty() ? -1 : 0);
-            if (!answer.body().isEmpty()) {
-              exchange.getResponseBody().write(answer.body().getBytes(UTF_8));
-            }
+        request -> {
+          Response response = answers.apply(request.body());
+          if (response.equals(OK)) {
+            accepted.add(request.body());
           }
+          return new Response(response.status(), response.body(), Map.of("Location", "/elsewhere"));
         });
-    opened.add(new Writing(destination(kind, server.getAddress().getPort(), Writing.TIMEOUT)));
+    opened.add(new Writing(destination(kind, server.port(), Writing.TIMEOUT)));
     return opened.getLast();
   }
 
@@ -109,7 +88,7 @@ class AnswersTest {
 
   @Test
   void a_service_gets_json_and_no_empty_batches() throws Exception {
-    Writing sink = sink("http", _ -> Answer.OK);
+    Writing sink = sink("http", _ -> OK);
 
     sink.write("plant");
     sink.write("plant", point(1, "a", Field.of("t", 21.5), Field.of("state", "on")));
@@ -119,9 +98,9 @@ class AnswersTest {
             """
         {"measurement":"plant","points":[{"time":"2025-06-15T15:06:40.000000001Z",\
         "tags":{"device":"a"},"fields":{"t":21.5,"state":"on"}}]}""");
-    assertThat(requests.getFirst().headers().get("Authorization"))
+    assertThat(server.requests().getFirst().headers().get("Authorization"))
         .containsExactly("Bearer " + TOKEN);
-    assertThat(requests.getFirst().headers().get("Content-Type"))
+    assertThat(server.requests().getFirst().headers().get("Content-Type"))
         .containsExactly("application/json");
   }
 
@@ -130,7 +109,7 @@ class AnswersTest {
   void no_point_is_dropped_if_the_server_refuses_everything(String kind) {
     var status = new AtomicInteger();
     Writing sink =
-        sink(kind, _ -> new Answer(status.get(), "{\"message\":\"not\\nwith " + TOKEN + "\"}"));
+        sink(kind, _ -> new Response(status.get(), "{\"message\":\"not\\nwith " + TOKEN + "\"}"));
 
     for (int code : List.of(301, 307, 400, 401, 403, 404, 405, 413, 422, 429, 500, 503)) {
       status.set(code);
@@ -140,13 +119,14 @@ class AnswersTest {
     }
 
     assertThat(sink.rejected).isZero();
-    assertThat(requests).allMatch(request -> request.target().startsWith("/base/"));
+    assertThat(server.requests())
+        .allMatch(request -> request.uri().toString().startsWith("/base/"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"http", "influxdb2"})
   void a_request_that_is_too_large_is_split(String kind) throws Exception {
-    Writing sink = sink(kind, body -> body.length() > 5000 ? new Answer(413, "") : Answer.OK);
+    Writing sink = sink(kind, body -> body.length() > 5000 ? new Response(413) : OK);
     List<Point> points = new ArrayList<>(Writing.numbered("a", 500));
     points.add(7, point(0, "a", Field.of("text", "x".repeat(6000))));
 
@@ -158,7 +138,7 @@ class AnswersTest {
 
   @Test
   void a_device_with_only_bad_points_costs_few_requests_and_no_good_point() throws Exception {
-    Writing sink = sink("http", body -> body.contains("bad") ? new Answer(400, "") : Answer.OK);
+    Writing sink = sink("http", body -> body.contains("bad") ? new Response(400) : OK);
 
     sink.write(
         "plant",
@@ -168,13 +148,13 @@ class AnswersTest {
 
     assertThat(acceptedPoints()).isEqualTo(2500);
     assertThat(sink.rejected).isEqualTo(2500);
-    assertThat(requests.size()).isLessThan(100);
+    assertThat(server.requests().size()).isLessThan(100);
   }
 
   @Test
   void influxdb_2_gets_a_point_again_with_the_conflicting_field_renamed() throws Exception {
     var conflict =
-        new Answer(
+        new Response(
             422,
             """
         {"code":"unprocessable entity","message":"failure writing points to database: partial write: \
@@ -188,7 +168,7 @@ class AnswersTest {
   @Test
   void influxdb_3_gets_a_point_again_with_the_conflicting_field_renamed() throws Exception {
     var conflict =
-        new Answer(
+        new Response(
             400,
             """
         {"error":"partial write of line protocol occurred","data":[{"line_number":1,\
@@ -201,15 +181,17 @@ class AnswersTest {
         "/base/api/v3/write_lp?db=plant&precision=nanosecond&accept_partial=true");
   }
 
-  private void assertThatConflictIsResolved(String kind, Answer conflict, String target)
+  private void assertThatConflictIsResolved(String kind, Response conflict, String target)
       throws Exception {
-    Writing sink = sink(kind, body -> body.contains(" t=") ? conflict : Answer.OK);
+    Writing sink = sink(kind, body -> body.contains(" t=") ? conflict : OK);
 
     sink.write("plant", point(1, "a", Field.of("t", "broken"), Field.of("n", 1)));
 
     assertThat(accepted)
         .containsExactly("plant,device=a t_text=\"broken\",n=1.0 1750000000000000001\n");
-    assertThat(requests).map(Request::target).containsExactly(target, target);
+    assertThat(server.requests())
+        .map(request -> request.uri().toString())
+        .containsExactly(target, target);
     assertThat(sink.rejected).isZero();
   }
 
@@ -226,8 +208,8 @@ class AnswersTest {
             kind,
             body ->
                 body.isEmpty()
-                    ? new Answer(400, complaint)
-                    : body.contains("n=3.0") ? new Answer(400, "") : Answer.OK);
+                    ? new Response(400, complaint)
+                    : body.contains("n=3.0") ? new Response(400) : OK);
 
     sink.write("plant", Writing.numbered("a", 10));
 
@@ -237,7 +219,7 @@ class AnswersTest {
 
   @Test
   void an_endless_answer_is_cut_off() {
-    server.createContext(
+    server.onExchange(
         "/",
         exchange -> {
           exchange.getRequestBody().readAllBytes();
@@ -247,7 +229,7 @@ class AnswersTest {
           }
         });
 
-    assertThatThrownBy(destination("http", server.getAddress().getPort(), Writing.TIMEOUT)::test)
+    assertThatThrownBy(destination("http", server.port(), Writing.TIMEOUT)::test)
         .hasMessageContaining("responded with 500");
   }
 

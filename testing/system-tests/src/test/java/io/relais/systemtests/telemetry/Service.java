@@ -1,11 +1,9 @@
 package io.relais.systemtests.telemetry;
 
-import com.sun.net.httpserver.HttpServer;
 import io.relais.api.Json;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import tools.jackson.databind.JsonNode;
@@ -14,28 +12,18 @@ import tools.jackson.databind.JsonNode;
 public final class Service implements AutoCloseable {
   public final List<String> bodies = new CopyOnWriteArrayList<>();
   public volatile int status = 204;
-  private final HttpServer server;
+  private final FakeHttpServer server = new FakeHttpServer().on("/", this::respond);
 
-  public Service() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            String body =
-                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            int answer = status;
-            if (answer == 204) {
-              bodies.add(body);
-            }
-            exchange.sendResponseHeaders(answer, -1);
-          }
-        });
-    server.start();
+  private Response respond(Request request) {
+    var response = new Response(status);
+    if (response.status() == 204) {
+      bodies.add(request.body());
+    }
+    return response;
   }
 
   public String url() {
-    return "http://127.0.0.1:" + server.getAddress().getPort();
+    return server.url();
   }
 
   /// The numbers in the field `value` of all points.
@@ -48,6 +36,6 @@ public final class Service implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    server.close();
   }
 }

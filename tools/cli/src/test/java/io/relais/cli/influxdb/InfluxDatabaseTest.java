@@ -6,12 +6,11 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.relais.runtime.FakeHttpServer;
+import io.relais.runtime.FakeHttpServer.Request;
+import io.relais.runtime.FakeHttpServer.Response;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,24 +31,15 @@ class InfluxDatabaseTest {
   private final Map<String, String> responsesByPrefix = new HashMap<>();
   private final List<String> selects = Collections.synchronizedList(new ArrayList<>());
   private final StringWriter export = new StringWriter();
-  private HttpServer http;
-  private InfluxServer server;
+  @AutoClose private final FakeHttpServer http = new FakeHttpServer().on("/query", this::respond);
+
+  @AutoClose
+  private final InfluxServer server = new InfluxServer(URI.create(http.url()), "db", null);
 
   @BeforeEach
-  void start() throws IOException {
+  void start() {
     responsesByPrefix.put("SHOW RETENTION", rows("['autogen', false], ['week', true]"));
     responsesByPrefix.put("SHOW FIELD", rows("['v', 'float']"));
-    http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    http.createContext("/query", this::respond);
-    http.start();
-    server =
-        new InfluxServer(URI.create("http://127.0.0.1:" + http.getAddress().getPort()), "db", null);
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
-    http.stop(0);
   }
 
   @Test
@@ -122,19 +112,13 @@ class InfluxDatabaseTest {
     return "{'results': [{'series': [{'values': [" + values + "]}]}]}";
   }
 
-  private void respond(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-      String query = URLDecoder.decode(form.substring("q=".length()), UTF_8);
-      if (query.startsWith("SELECT")) {
-        selects.add(query);
-      }
-      String prefix =
-          responsesByPrefix.keySet().stream().filter(query::startsWith).findFirst().orElseThrow();
-      byte[] response =
-          requireNonNull(responsesByPrefix.get(prefix)).replace('\'', '"').getBytes(UTF_8);
-      exchange.sendResponseHeaders(200, response.length);
-      exchange.getResponseBody().write(response);
+  private Response respond(Request request) {
+    String query = URLDecoder.decode(request.body().substring("q=".length()), UTF_8);
+    if (query.startsWith("SELECT")) {
+      selects.add(query);
     }
+    String prefix =
+        responsesByPrefix.keySet().stream().filter(query::startsWith).findFirst().orElseThrow();
+    return new Response(200, requireNonNull(responsesByPrefix.get(prefix)).replace('\'', '"'));
   }
 }
