@@ -26,7 +26,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Other modules test with ManualClock. -->
+        <!-- Other modules test with ManualClock, FakeHttpServer and CertificateAuthority. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.access.Client;
 import io.relais.broker.access.Grant;
-import io.relais.broker.listener.Authority.Issued;
 import io.relais.protocol.ProtocolVersion;
+import io.relais.runtime.CertificateAuthority;
+import io.relais.runtime.CertificateAuthority.Issued;
 import java.net.InetSocketAddress;
 import java.util.EnumSet;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.Test;
 
 class CertificateNameTest {
-  private final Authority authority = new Authority("Tests");
+  private final CertificateAuthority authority = new CertificateAuthority("Tests");
 
   @Test
   void each_kind_of_name_is_found_and_the_first_of_several_counts() {

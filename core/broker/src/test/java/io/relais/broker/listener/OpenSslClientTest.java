@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.runtime.CertificateAuthority;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("modules")
 class OpenSslClientTest {
   private static final String ECHO = "the echo has come";
-  private static final Authority AUTHORITY = new Authority("Tests");
+  private static final CertificateAuthority AUTHORITY = new CertificateAuthority("Tests");
 
   @TempDir static Path folder;
 

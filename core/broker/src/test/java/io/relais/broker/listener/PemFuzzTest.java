@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.TlsFile;
 import io.relais.protocol.FuzzTarget;
+import io.relais.runtime.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,17 +18,17 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 class PemFuzzTest implements FuzzTarget {
   private static final Path FILE = Path.of("fuzz.pem");
 
-  private final Authority authority = new Authority("fuzz");
-  private final List<Authority.Issued> issued =
+  private final CertificateAuthority authority = new CertificateAuthority("fuzz");
+  private final List<CertificateAuthority.Issued> issued =
       List.of(
           authority.issue("a", "EC"), authority.issue("b", "RSA"), authority.issue("c", "Ed25519"));
 
   @Override
   public List<byte[]> seeds() throws Exception {
     List<String> seeds = new ArrayList<>();
-    for (Authority.Issued one : issued) {
-      String certificate = Authority.pem(one.certificate());
-      String key = Authority.pem(new JcaPKCS8Generator(one.pair().getPrivate(), null));
+    for (CertificateAuthority.Issued one : issued) {
+      String certificate = CertificateAuthority.pem(one.certificate());
+      String key = CertificateAuthority.pem(new JcaPKCS8Generator(one.pair().getPrivate(), null));
       String oldKey = one.oldKeyPem();
       seeds.addAll(List.of(certificate + key, opened(certificate), opened(key), opened(oldKey)));
       seeds.add(opened(certificate).split("=", 3)[2]); // DER
@@ -55,8 +56,9 @@ class PemFuzzTest implements FuzzTarget {
         () ->
             Identity.of(
                 file, new TlsFile(FILE, closed("=RSA PRIVATE KEY=a".getBytes(ISO_8859_1))), null));
-    for (Authority.Issued one : issued) {
-      var certificate = new TlsFile(FILE, Authority.pem(one.certificate()).getBytes(ISO_8859_1));
+    for (CertificateAuthority.Issued one : issued) {
+      var certificate =
+          new TlsFile(FILE, CertificateAuthority.pem(one.certificate()).getBytes(ISO_8859_1));
       read(() -> Identity.of(certificate, file, null));
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.relais.formats.tls.Identity;
 import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
+import io.relais.runtime.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -13,11 +14,11 @@ import org.junit.jupiter.api.Test;
 class PemTest {
   private static final Path FILE = Path.of("a.pem");
 
-  private final Authority authority = new Authority("ca");
+  private final CertificateAuthority authority = new CertificateAuthority("ca");
 
   private void read(byte[] key) throws IOException {
     Identity.of(
-        new TlsFile(FILE, Authority.pem(authority.certificate()).getBytes(US_ASCII)),
+        new TlsFile(FILE, CertificateAuthority.pem(authority.certificate()).getBytes(US_ASCII)),
         new TlsFile(FILE, key),
         null);
   }

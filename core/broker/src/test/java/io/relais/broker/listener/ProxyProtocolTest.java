@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.runtime.CertificateAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -211,7 +212,7 @@ class ProxyProtocolTest {
 
   @Test
   void the_header_stands_in_front_of_tls() throws IOException {
-    Authority authority = new Authority("Tests");
+    CertificateAuthority authority = new CertificateAuthority("Tests");
     Path certificate = directory.resolve("server.pem");
     Path key = directory.resolve("server.key");
     authority.issue("localhost", "EC").write(certificate, key);

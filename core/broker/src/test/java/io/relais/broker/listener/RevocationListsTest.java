@@ -10,8 +10,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.relais.broker.access.CertificateName;
-import io.relais.broker.listener.Authority.Issued;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.runtime.CertificateAuthority;
+import io.relais.runtime.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ class RevocationListsTest {
   private final Instant yesterday = Instant.now().minusSeconds(86_400);
 
   @TempDir Path directory;
-  private final Authority authority = new Authority("Tests");
+  private final CertificateAuthority authority = new CertificateAuthority("Tests");
   private final Issued good = authority.issue("good", "EC");
   private final Issued stolen = authority.issue("stolen", "EC");
   private final Logger logger = (Logger) LoggerFactory.getLogger(TlsIdentity.class);
@@ -98,7 +99,7 @@ class RevocationListsTest {
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
   void a_certificate_that_was_revoked_is_refused_and_others_are_not(String version)
       throws IOException {
-    Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow, stolen)));
+    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow, stolen)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
       assertThat(letsIn(trial, good, version)).isTrue();
@@ -127,7 +128,7 @@ class RevocationListsTest {
   @Test
   void with_a_list_that_is_over_no_certificate_is_trusted_until_there_is_a_new_one()
       throws IOException {
-    Files.writeString(crl(), Authority.pem(authority.revoked(yesterday, stolen)));
+    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(yesterday, stolen)));
 
     try (Trial trial = serve(ClientCertificate.OPTIONAL)) {
       assertThat(letsIn(trial, good)).isFalse();
@@ -135,7 +136,7 @@ class RevocationListsTest {
       assertThat(warnings().getFirst())
           .contains(
               crl() + ": the revocation list from CN=Tests expired at " + truncated(yesterday));
-      Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow, stolen)));
+      Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow, stolen)));
 
       await().atMost(10, SECONDS).until(() -> letsIn(trial, good));
       assertThat(letsIn(trial, stolen)).isFalse();
@@ -150,7 +151,7 @@ class RevocationListsTest {
   @Tag("modules")
   void a_list_that_ends_while_it_is_in_force_shuts_certificates_out() throws IOException {
     Instant soon = Instant.now().plusSeconds(4);
-    Files.writeString(crl(), Authority.pem(authority.revoked(soon)));
+    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(soon)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
       assertThat(letsIn(trial, good)).isTrue();
@@ -164,7 +165,7 @@ class RevocationListsTest {
   @Tag("modules")
   void a_list_that_becomes_unreadable_shuts_certificates_out_and_is_logged_once()
       throws IOException {
-    Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow)));
+    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
       assertThat(letsIn(trial, good)).isTrue();
@@ -175,14 +176,15 @@ class RevocationListsTest {
       assertThat(warnings().getFirst())
           .contains("clients with certificates are refused")
           .contains(crl() + ": not found");
-      Files.writeString(crl(), Authority.pem(authority.revoked(tomorrow)));
+      Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow)));
       await().atMost(10, SECONDS).until(() -> letsIn(trial, good));
     }
   }
 
   @Test
   void a_list_of_another_authority_says_nothing_of_this_one() throws IOException {
-    Files.writeString(crl(), Authority.pem(new Authority("Others").revoked(tomorrow)));
+    Files.writeString(
+        crl(), CertificateAuthority.pem(new CertificateAuthority("Others").revoked(tomorrow)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
       assertThat(letsIn(trial, good)).isFalse();
@@ -191,7 +193,8 @@ class RevocationListsTest {
 
   @Test
   void a_list_that_somebody_else_signed_counts_for_nothing() throws IOException {
-    Files.writeString(crl(), Authority.pem(new Authority("Tests").revoked(tomorrow)));
+    Files.writeString(
+        crl(), CertificateAuthority.pem(new CertificateAuthority("Tests").revoked(tomorrow)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
       assertThat(letsIn(trial, good)).isFalse();
@@ -203,7 +206,7 @@ class RevocationListsTest {
     assertThatThrownBy(() -> serve(ClientCertificate.REQUIRED))
         .isInstanceOf(IOException.class)
         .hasMessage("listener trial: " + crl() + ": not found");
-    Files.writeString(crl(), Authority.pem(good.certificate()));
+    Files.writeString(crl(), CertificateAuthority.pem(good.certificate()));
     assertThatThrownBy(() -> serve(ClientCertificate.REQUIRED))
         .hasMessageContaining(crl() + ": ")
         .hasMessageContaining("certificate revocation list");

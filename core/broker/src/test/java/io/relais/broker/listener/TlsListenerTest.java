@@ -10,8 +10,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.relais.broker.access.CertificateName;
-import io.relais.broker.listener.Authority.Issued;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.runtime.CertificateAuthority;
+import io.relais.runtime.CertificateAuthority.Issued;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 class TlsListenerTest {
   @TempDir Path directory;
-  private final Authority authority = new Authority("Tests");
+  private final CertificateAuthority authority = new CertificateAuthority("Tests");
 
   private Path certificate() {
     return directory.resolve("server.pem");
@@ -146,7 +147,7 @@ class TlsListenerTest {
   @Test
   void without_a_required_certificate_or_with_a_foreign_one_nobody_gets_in() throws IOException {
     authority.issue("localhost", "EC").write(certificate(), key());
-    Authority other = new Authority("Tests");
+    CertificateAuthority other = new CertificateAuthority("Tests");
     Issued foreign = other.issue("sensor-7", "EC");
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
@@ -380,7 +381,7 @@ class TlsListenerTest {
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .hasMessage("listener trial: " + key() + ": not found");
 
-    Files.writeString(key(), Authority.pem(one.certificate()));
+    Files.writeString(key(), CertificateAuthority.pem(one.certificate()));
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .hasMessageContaining(key() + ": contains no private key");
 

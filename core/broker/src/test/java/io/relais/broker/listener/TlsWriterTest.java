@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.relais.runtime.CertificateAuthority;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class TlsWriterTest {
   private static final int PACKET_BYTES = 1_500; // so that each packet needs a record
   private static final int PACKETS = 5;
-  private static final Authority CA = new Authority("test");
+  private static final CertificateAuthority CA = new CertificateAuthority("test");
   private static final SSLContext CONTEXT = CA.client(CA.issue("localhost", "EC"));
 
   private final SSLEngine engine = engine(false);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.relais.broker.access.CertificateName;
 import io.relais.broker.listener.Trial.Options;
+import io.relais.runtime.CertificateAuthority;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -169,7 +170,7 @@ class WebSocketListenerTest {
 
   @Test
   void it_works_through_tls() throws Exception {
-    Authority authority = new Authority("Tests");
+    CertificateAuthority authority = new CertificateAuthority("Tests");
     Path certificate = directory.resolve("server.pem");
     Path key = directory.resolve("server.key");
     authority.issue("localhost", "EC").write(certificate, key);

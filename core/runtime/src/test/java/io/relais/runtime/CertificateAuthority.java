@@ -1,4 +1,4 @@
-package io.relais.broker.listener;
+package io.relais.runtime;
 
 import java.io.IOException;
 import java.io.StringWriter;
@@ -35,7 +35,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /// A certificate authority of the tests' own.
-public final class Authority {
+public final class CertificateAuthority {
   public record Issued(KeyPair pair, X509Certificate certificate) {
     public void write(Path certificateFile, Path keyFile) throws IOException {
       Files.writeString(certificateFile, pem(certificate));
@@ -52,7 +52,7 @@ public final class Authority {
   private final X500Name name;
   private final X509Certificate certificate;
 
-  public Authority(String commonName) {
+  public CertificateAuthority(String commonName) {
     this.name = new X500Name("CN=" + commonName);
     this.certificate = sign(name, pair, true, Instant.now().plus(10, ChronoUnit.DAYS));
   }
