@@ -1,6 +1,7 @@
 package io.relais.runtime;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
@@ -40,7 +41,7 @@ public final class FakeHttpServer implements AutoCloseable {
 
     /// The first value, or an empty string if the header is missing.
     public String header(String name) {
-      return headers.containsKey(name) ? headers.getFirst(name) : "";
+      return requireNonNullElse(headers.getFirst(name), "");
     }
   }
 

@@ -11,8 +11,7 @@ import io.relais.runtime.CertificateAuthority.Issued;
 import java.net.InetSocketAddress;
 import java.util.EnumSet;
 import java.util.List;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.GeneralName;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 
 class CertificateNameTest {
@@ -22,11 +21,11 @@ class CertificateNameTest {
   void each_kind_of_name_is_found_and_the_first_of_several_counts() {
     Issued full =
         authority.issue(
-            new X500Name("O=Works,CN=press-7"),
-            new GeneralName(GeneralName.dNSName, "press-7.example.com"),
-            new GeneralName(GeneralName.dNSName, "other.example.com"),
-            new GeneralName(GeneralName.uniformResourceIdentifier, "urn:dev:press-7"),
-            new GeneralName(GeneralName.rfc822Name, "press@example.com"));
+            new X500Principal("CN=press-7,O=Works"),
+            "DNS:press-7.example.com",
+            "DNS:other.example.com",
+            "URI:urn:dev:press-7",
+            "email:press@example.com");
 
     assertThat(CertificateName.COMMON_NAME.of(full.certificate())).isEqualTo("press-7");
     assertThat(CertificateName.DNS.of(full.certificate())).isEqualTo("press-7.example.com");
@@ -37,10 +36,8 @@ class CertificateNameTest {
 
   @Test
   void a_certificate_without_such_a_name_gives_none() {
-    Issued bare = authority.issue(new X500Name("O=Works"));
-    Issued addressOnly =
-        authority.issue(
-            new X500Name("O=Works"), new GeneralName(GeneralName.iPAddress, "127.0.0.1"));
+    Issued bare = authority.issue(new X500Principal("O=Works"));
+    Issued addressOnly = authority.issue(new X500Principal("O=Works"), "IP:127.0.0.1");
 
     for (CertificateName kind : EnumSet.complementOf(EnumSet.of(CertificateName.SUBJECT))) {
       assertThat(kind.of(bare.certificate())).isNull();
@@ -51,7 +48,7 @@ class CertificateNameTest {
 
   @Test
   void organizational_units_are_groups_beside_those_that_a_source_told() {
-    Issued inUnits = authority.issue(new X500Name("O=Works,OU=presses,OU=night,CN=press-7"));
+    Issued inUnits = authority.issue(new X500Principal("CN=press-7,OU=night,OU=presses,O=Works"));
     Client client =
         new Client(
             "c",

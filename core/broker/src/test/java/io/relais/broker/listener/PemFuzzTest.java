@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 
 /// An input is read as a file of certificates, and of a key. If it begins with `=LABEL=`, the rest
 /// is put into a block with this label, so that the search changes DER and not its Base64.
@@ -28,8 +27,8 @@ class PemFuzzTest implements FuzzTarget {
     List<String> seeds = new ArrayList<>();
     for (CertificateAuthority.Issued one : issued) {
       String certificate = CertificateAuthority.pem(one.certificate());
-      String key = CertificateAuthority.pem(new JcaPKCS8Generator(one.pair().getPrivate(), null));
-      String oldKey = one.oldKeyPem();
+      String key = CertificateAuthority.pem(one.pair().getPrivate());
+      String oldKey = PemTest.traditionalPem(one.pair().getPrivate());
       seeds.addAll(List.of(certificate + key, opened(certificate), opened(key), opened(oldKey)));
       seeds.add(opened(certificate).split("=", 3)[2]); // DER
       seeds.add(opened(key).split("=", 3)[2]);

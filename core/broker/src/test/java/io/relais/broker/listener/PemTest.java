@@ -8,7 +8,10 @@ import io.relais.formats.tls.Pem;
 import io.relais.formats.tls.TlsFile;
 import io.relais.runtime.CertificateAuthority;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.junit.jupiter.api.Test;
 
 class PemTest {
@@ -21,6 +24,15 @@ class PemTest {
         new TlsFile(FILE, CertificateAuthority.pem(authority.certificate()).getBytes(US_ASCII)),
         new TlsFile(FILE, key),
         null);
+  }
+
+  /// Encodes the key as PKCS#1 or SEC 1, which the JDK cannot write.
+  static String traditionalPem(PrivateKey key) throws IOException {
+    var text = new StringWriter();
+    try (var writer = new JcaPEMWriter(text)) {
+      writer.writeObject(key);
+    }
+    return text.toString();
   }
 
   private static byte[] block(String label, String content) {

@@ -231,7 +231,7 @@ class ProxyProtocolTest {
       try (Trial trial =
               new Trial(Options.of(Transport.TLS).withTls(tls).withProxies(true, "127.0.0.1"));
           Wire proxy = trial.connect().send(header);
-          Wire client = proxy.secured(authority.client(null))) {
+          Wire client = proxy.secured(authority.sslContext(null))) {
         assertThat(client.send("hello").readText(5)).isEqualTo("hello");
         Peer peer = trial.begun().peer();
         assertThat(peer.address()).isEqualTo(address("203.0.113.7", 54321));

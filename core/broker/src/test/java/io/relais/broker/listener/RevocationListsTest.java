@@ -76,7 +76,7 @@ class RevocationListsTest {
   }
 
   private boolean letsIn(Trial trial, Issued shown, String... versions) {
-    return letsIn(trial, authority.client(shown), versions);
+    return letsIn(trial, authority.sslContext(shown), versions);
   }
 
   private boolean letsIn(Trial trial, SSLContext withSessions, String... versions) {
@@ -115,7 +115,7 @@ class RevocationListsTest {
     Files.write(crl(), authority.revoked(tomorrow).getEncoded());
 
     try (Trial trial = serve(ClientCertificate.OPTIONAL)) {
-      SSLContext resuming = authority.client(stolen);
+      SSLContext resuming = authority.sslContext(stolen);
       assertThat(letsIn(trial, resuming)).isTrue();
       Files.write(crl(), authority.revoked(tomorrow, stolen).getEncoded());
 

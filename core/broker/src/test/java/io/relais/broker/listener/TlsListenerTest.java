@@ -68,7 +68,7 @@ class TlsListenerTest {
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.client(null))) {
+        Wire client = plain.secured(authority.sslContext(null))) {
       assertThat(client.send("hello").readText(5)).isEqualTo("hello");
       Trial.Begun begun = trial.begun();
       assertThat(begun.peer().secure()).isTrue();
@@ -83,12 +83,12 @@ class TlsListenerTest {
   void keys_in_their_old_forms_serve(String kind) throws IOException {
     Issued issued = authority.issue("localhost", kind);
     issued.write(certificate(), key());
-    Files.writeString(key(), issued.oldKeyPem());
+    Files.writeString(key(), PemTest.traditionalPem(issued.pair().getPrivate()));
     assertThat(key()).content().startsWith("-----BEGIN " + kind + " PRIVATE KEY-----");
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.client(null))) {
+        Wire client = plain.secured(authority.sslContext(null))) {
       assertThat(client.send("hello").readText(5)).isEqualTo("hello");
     }
   }
@@ -100,7 +100,7 @@ class TlsListenerTest {
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.client(null), version)) {
+        Wire client = plain.secured(authority.sslContext(null), version)) {
       assertThat(session(client).getProtocol()).isEqualTo(version);
     }
   }
@@ -120,7 +120,7 @@ class TlsListenerTest {
 
     try (Trial trial = new Trial(Options.of(Transport.TLS).withTls(newest));
         Wire plain = trial.connect()) {
-      assertThatThrownBy(() -> plain.secured(authority.client(null), "TLSv1.2"))
+      assertThatThrownBy(() -> plain.secured(authority.sslContext(null), "TLSv1.2"))
           .isInstanceOf(SSLException.class);
 
       await().atMost(10, SECONDS).until(() -> trial.counters().get(Refusal.TLS) == 1);
@@ -135,7 +135,7 @@ class TlsListenerTest {
 
     try (Trial trial = serve(ClientCertificate.REQUIRED);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.client(own))) {
+        Wire client = plain.secured(authority.sslContext(own))) {
       client.send("a").read(1);
 
       Peer peer = trial.begun().peer();
@@ -155,7 +155,7 @@ class TlsListenerTest {
         try (Wire plain = trial.connect()) {
           assertThatThrownBy(
                   () -> {
-                    Wire client = plain.secured(authority.client(shown));
+                    Wire client = plain.secured(authority.sslContext(shown));
                     client.send("a").read(1); // with 1.3 the client hears of it here
                   })
               .isInstanceOf(IOException.class);
@@ -173,7 +173,7 @@ class TlsListenerTest {
 
     try (Trial trial = serve(ClientCertificate.OPTIONAL);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.client(null))) {
+        Wire client = plain.secured(authority.sslContext(null))) {
       assertThat(client.send("a").readText(1)).isEqualTo("a");
       assertThat(trial.begun().peer().commonName()).isNull();
     }
@@ -247,7 +247,7 @@ class TlsListenerTest {
         slow.add(trial.connect().send(Arrays.copyOf(hello, 3)));
       }
 
-      try (Wire client = trial.connect().secured(authority.client(null))) {
+      try (Wire client = trial.connect().secured(authority.sslContext(null))) {
         assertThat(client.send("a").readText(1)).isEqualTo("a");
       }
       byte[] rest = Arrays.copyOfRange(hello, 3, hello.length);
@@ -260,7 +260,7 @@ class TlsListenerTest {
   }
 
   private byte[] clientHello() throws SSLException {
-    SSLEngine client = authority.client(null).createSSLEngine();
+    SSLEngine client = authority.sslContext(null).createSSLEngine();
     client.setUseClientMode(true);
     ByteBuffer record = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
     client.wrap(ByteBuffer.allocate(0), record);
@@ -286,7 +286,7 @@ class TlsListenerTest {
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire before = trial.connect();
-        Wire old = before.secured(authority.client(null))) {
+        Wire old = before.secured(authority.sslContext(null))) {
       next.write(certificate(), key());
 
       await().atMost(10, SECONDS).until(() -> shows(trial, next));
@@ -361,7 +361,7 @@ class TlsListenerTest {
 
   private boolean shows(Trial trial, Issued issued) throws IOException {
     try (Wire plain = trial.connect();
-        Wire client = plain.secured(authority.client(null))) {
+        Wire client = plain.secured(authority.sslContext(null))) {
       return session(client).getPeerCertificates()[0].equals(issued.certificate());
     }
   }
@@ -393,7 +393,7 @@ class TlsListenerTest {
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .hasMessageContaining(key() + ": the private key is damaged, or does not match");
 
-    Files.writeString(key(), rsa.oldKeyPem());
+    Files.writeString(key(), PemTest.traditionalPem(rsa.pair().getPrivate()));
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .hasMessageContaining(key() + ": the key does not match the certificate, which is for EC");
   }

@@ -26,7 +26,7 @@ class TlsWriterTest {
   private static final int PACKET_BYTES = 1_500; // so that each packet needs a record
   private static final int PACKETS = 5;
   private static final CertificateAuthority CA = new CertificateAuthority("test");
-  private static final SSLContext CONTEXT = CA.client(CA.issue("localhost", "EC"));
+  private static final SSLContext CONTEXT = CA.sslContext(CA.issue("localhost", "EC"));
 
   private final SSLEngine engine = engine(false);
   private final EmbeddedChannel server = new EmbeddedChannel(new SslHandler(engine));

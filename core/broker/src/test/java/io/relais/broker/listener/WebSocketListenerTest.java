@@ -185,7 +185,7 @@ class WebSocketListenerTest {
             List.of());
     Collector collector = new Collector(100_000);
     try (Trial trial = new Trial(Options.of(Transport.SECURE_WEBSOCKET).withTls(tls));
-        HttpClient http = HttpClient.newBuilder().sslContext(authority.client(null)).build()) {
+        HttpClient http = HttpClient.newBuilder().sslContext(authority.sslContext(null)).build()) {
       WebSocket socket =
           http.newWebSocketBuilder()
               .subprotocols("mqtt")

@@ -3,16 +3,14 @@ package io.relais.features.acme;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.relais.runtime.CertificateAuthority;
 import io.relais.runtime.Clock;
-import java.math.BigInteger;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,11 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /// An authority with the states of RFC 8555, and the place where it looks for proofs.
@@ -55,6 +49,7 @@ final class FakeAuthority implements Issuer, Solver {
   boolean reachesUs = true;
   int requests;
 
+  private final CertificateAuthority ca = new CertificateAuthority("Fake ACME server");
   private final Clock clock;
   private final Instant begin;
 
@@ -125,24 +120,8 @@ final class FakeAuthority implements Issuer, Solver {
     on("sign");
     signed.add(Duration.between(begin, clock.instant()));
     Order order = requireNonNull(orders.get(url));
-    var name = new X500Name("CN=example.com");
-    try {
-      order.certificate =
-          new JcaX509CertificateConverter()
-              .getCertificate(
-                  new JcaX509v3CertificateBuilder(
-                          name,
-                          BigInteger.valueOf(signed.size()),
-                          Date.from(now()),
-                          Date.from(now().plus(life)),
-                          name,
-                          key.getPublic())
-                      .build(
-                          new JcaContentSignerBuilder("SHA256withECDSA")
-                              .build(account.getPrivate())));
-    } catch (GeneralSecurityException | OperatorCreationException e) {
-      throw new AssertionError(e);
-    }
+    order.certificate =
+        ca.issue(new X500Principal("CN=example.com"), key, now(), now().plus(life)).certificate();
     order.signsAt = now().plus(delay);
     fault.at("after sign");
   }

@@ -125,8 +125,8 @@ class NotificationsTest {
 
   @Test
   @Tag("servers")
-  void mail_on_loopback_uses_starttls_if_it_is_offered(@TempDir Path folder) throws IOException {
-    services.requireStartTls(folder);
+  void mail_on_loopback_uses_starttls_if_it_is_offered() {
+    services.requireStartTls();
     String channel =
         "{'type': 'email', 'url': '%s', 'to': 'a@example.com', 'username': 'ann', 'secret': 'right-token'}"
             .formatted(services.mailUrl());

@@ -4,11 +4,10 @@ import static io.relais.systemtests.api.Api.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.relais.api.Json;
-import io.relais.formats.tls.ClientTls;
+import io.relais.runtime.CertificateAuthority;
 import io.relais.runtime.FakeHttpServer;
 import io.relais.runtime.FakeHttpServer.Request;
 import io.relais.runtime.FakeHttpServer.Response;
-import io.relais.testkit.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,13 +17,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URLDecoder;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /// Local stand-ins for ntfy, Telegram, a Slack webhook and a mail server. No test reaches the real
@@ -137,16 +136,9 @@ public final class StandIns implements AutoCloseable {
   }
 
   /// With a certificate for another name, which nobody trusts.
-  void requireStartTls(Path folder) throws IOException {
-    Path certificate = folder.resolve("mail.crt");
-    Path key = folder.resolve("mail.key");
-    Commands.run(
-        "sh",
-        "-c",
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=other -out \"$0\" -keyout \"$1\"",
-        certificate.toString(),
-        key.toString());
-    mailTls = new ClientTls(null, certificate, key).context();
+  void requireStartTls() {
+    var ca = new CertificateAuthority("Untrusted");
+    mailTls = ca.sslContext(ca.issue(new X500Principal("CN=other")));
   }
 
   @Override
