@@ -197,15 +197,15 @@ public final class AdminServer implements AdminListener {
   private Operations routes(
       RemoteWatches watches, TopicWatch topics, TrustedProxies proxies, boolean knownPassword) {
     AuditLog audit = node.api().audit();
-    NodeRpc questions = node.api().questions();
+    NodeRpc rpc = node.api().questions();
     List<MessageInspector> inspectors = node.features().all(MessageInspector.class);
-    var audience = new ClusterAudience(broker, questions);
+    var audience = new ClusterAudience(broker, rpc);
     var operations = new Operations();
     new SessionEndpoints(accounts, tokens, audit, knownPassword).addTo(operations);
     new NodeEndpoints(members, node::describeListeners).addTo(operations);
     new ClusterEndpoints(broker.store(), audit).addTo(operations);
     new ClientEndpoints(broker, audit).addTo(operations);
-    new DeviceEndpoints(broker, audit, questions).addTo(operations);
+    new DeviceEndpoints(broker, audit, rpc).addTo(operations);
     new MessageEndpoints(broker, audit, audience, inspectors).addTo(operations);
     new MqttRelayEndpoints(node::openListeners, proxies::clientOf, node.clock()).addTo(operations);
     new AccessEndpoints(
@@ -221,12 +221,12 @@ public final class AdminServer implements AdminListener {
     new QueueEndpoints(broker, audit).addTo(operations);
     new EntryEndpoints(node).addTo(operations);
     new PluginEndpoints(node).addTo(operations);
-    new TimelineEndpoints(broker.history(), questions, watches).addTo(operations);
-    new TraceEndpoints(traces, audit, questions).addTo(operations);
-    new PastMessageEndpoints(broker.history(), questions).addTo(operations);
+    new TimelineEndpoints(broker.history(), rpc, watches).addTo(operations);
+    new TraceEndpoints(traces, audit, rpc).addTo(operations);
+    new PastMessageEndpoints(broker.history(), rpc).addTo(operations);
     new ExplainEndpoints(node.controls().explainer(), audience, inspectors).addTo(operations);
-    new InsightEndpoints(broker, topics, audit, questions).addTo(operations);
-    new MetricsEndpoints(pulse, questions).addTo(operations);
+    new InsightEndpoints(broker, topics, audit, rpc).addTo(operations);
+    new MetricsEndpoints(pulse, rpc).addTo(operations);
     node.api().configuration().addTo(operations);
     node.features().addRoutesTo(operations);
     DocumentStore documents = DocumentStore.of(broker);
@@ -243,7 +243,7 @@ public final class AdminServer implements AdminListener {
   private void serve(Operations operations, TrustedProxies proxies, Dashboard dashboard) {
     ApiParts api = node.api();
     var forwarder = new CallForwarder(broker, api.questions(), api.catchUp(), operations.all());
-    var front =
+    var router =
         new ApiRouter(
             operations,
             forwarder,
@@ -260,7 +260,7 @@ public final class AdminServer implements AdminListener {
           proxies.restoreHost(exchange);
           String path = exchange.getRequestURI().getPath();
           WebServer.Handler handler =
-              front.serves(path) ? front : others.getOrDefault(path, dashboard);
+              router.serves(path) ? router : others.getOrDefault(path, dashboard);
           handler.handle(exchange);
         },
         timer);
@@ -304,25 +304,27 @@ public final class AdminServer implements AdminListener {
     if (!accounts.isFresh()) {
       return null;
     }
-    String given = settings.password();
-    if (given != null) {
-      if (given.length() < FieldCheck.PASSWORD_MIN) {
+    String configuredPassword = settings.password();
+    if (configuredPassword != null) {
+      if (configuredPassword.length() < FieldCheck.PASSWORD_MIN) {
         throw new IOException(
             "RELAIS_ADMIN_PASSWORD has fewer than " + FieldCheck.PASSWORD_MIN + " characters");
       }
-      accounts.create(Accounts.FIRST, Role.ADMINISTRATOR, given, node.clock().instant());
+      accounts.create(
+          Accounts.FIRST, Role.ADMINISTRATOR, configuredPassword, node.clock().instant());
       return null;
     }
     if (loopback) {
       return "Within an hour, sign in as 'admin' with the password 'public', then choose your own"
           + " password";
     }
-    String made = Accounts.randomPassword();
-    if (!accounts.create(Accounts.FIRST, Role.ADMINISTRATOR, made, node.clock().instant())) {
+    String generatedPassword = Accounts.randomPassword();
+    if (!accounts.create(
+        Accounts.FIRST, Role.ADMINISTRATOR, generatedPassword, node.clock().instant())) {
       return null; // another node was first, and has told its password
     }
     return "The first password of the account 'admin' is "
-        + (data == null ? made : "in " + write(data, made));
+        + (data == null ? generatedPassword : "in " + write(data, generatedPassword));
   }
 
   private static Path write(Path data, String password) throws IOException {
@@ -403,9 +405,10 @@ public final class AdminServer implements AdminListener {
   }
 
   private void health(Exchange exchange, String state) throws IOException {
-    boolean well = state.equals(Members.READY);
-    Map<String, String> told = Map.of("status", well ? "up" : state, "node", broker.store().node());
-    ApiRouter.send(exchange, well ? 200 : 503, told, "application/json");
+    boolean healthy = state.equals(Members.READY);
+    Map<String, String> body =
+        Map.of("status", healthy ? "up" : state, "node", broker.store().node());
+    ApiRouter.send(exchange, healthy ? 200 : 503, body, "application/json");
   }
 
   @Override

@@ -173,17 +173,17 @@ final class Dashboard implements WebServer.Handler {
   }
 
   private Form form(String name) throws IOException {
-    Form there = read.get(name);
-    if (there != null) {
-      return there;
+    Form cached = read.get(name);
+    if (cached != null) {
+      return cached;
     }
     byte[] bytes = read(classes, name);
     if (bytes == null) {
       throw new IllegalStateException(name + " was in the class path at the start");
     }
-    Form form = Form.of(bytes);
-    read.put(name, form);
-    return form;
+    Form content = Form.of(bytes);
+    read.put(name, content);
+    return content;
   }
 
   /// The jar is shared with the class loader, so it must stay open.
@@ -309,7 +309,7 @@ final class Dashboard implements WebServer.Handler {
   private static boolean isPage(Exchange exchange, String path) {
     return exchange.getRequestHeaders().getOrDefault("Accept", List.of()).stream()
             .anyMatch(accepted -> accepted.toLowerCase(Locale.ROOT).contains("text/html"))
-        && OTHERS.stream().noneMatch(one -> path.equals(one) || path.startsWith(one + "/"))
+        && OTHERS.stream().noneMatch(prefix -> path.equals(prefix) || path.startsWith(prefix + "/"))
         && !climbs(exchange.getRequestURI().getRawPath());
   }
 
@@ -332,28 +332,28 @@ final class Dashboard implements WebServer.Handler {
             ? exchange.getRequestURI().getRawPath().split("/", DEPTH_MAX).length - 2
             : 0;
     String zipped = depth <= 0 && takesGzip(exchange) ? file.zipped() : null;
-    Form form = form(zipped == null ? file.name() : zipped);
+    Form content = form(zipped == null ? file.name() : zipped);
     if (depth > 0) {
-      form =
+      content =
           new Form(
-              new String(form.bytes(), UTF_8)
+              new String(content.bytes(), UTF_8)
                   .replace("\"./", "\"" + "../".repeat(depth))
                   .getBytes(UTF_8),
-              form.tag());
+              content.tag());
     }
-    respond(exchange, file, form, zipped != null);
+    respond(exchange, file, content, zipped != null);
   }
 
-  private static void respond(Exchange exchange, WebFile file, Form form, boolean isZipped)
+  private static void respond(Exchange exchange, WebFile file, Form content, boolean isZipped)
       throws IOException {
-    Headers asked = exchange.getRequestHeaders();
+    Headers requestHeaders = exchange.getRequestHeaders();
     Headers headers = exchange.getResponseHeaders();
-    headers.set("ETag", form.tag());
+    headers.set("ETag", content.tag());
     headers.set("Cache-Control", file.cache());
     if (file.zipped() != null) {
       headers.set("Vary", "Accept-Encoding");
     }
-    if (has(asked.getOrDefault("If-None-Match", List.of()), form.tag())) {
+    if (has(requestHeaders.getOrDefault("If-None-Match", List.of()), content.tag())) {
       exchange.sendResponseHeaders(304, -1);
       return;
     }
@@ -362,20 +362,20 @@ final class Dashboard implements WebServer.Handler {
       headers.set("Content-Encoding", "gzip");
     }
     if (exchange.getRequestMethod().equals("HEAD")) {
-      headers.set("Content-Length", Integer.toString(form.bytes().length));
+      headers.set("Content-Length", Integer.toString(content.bytes().length));
       exchange.sendResponseHeaders(200, -1);
       return;
     }
-    exchange.sendResponseHeaders(200, form.bytes().length);
+    exchange.sendResponseHeaders(200, content.bytes().length);
     try (OutputStream out = exchange.getResponseBody()) {
-      out.write(form.bytes());
+      out.write(content.bytes());
     }
   }
 
   private static boolean has(List<String> lines, String tag) {
     for (String line : lines) {
-      for (String one : line.split(",", -1)) {
-        String plain = one.strip();
+      for (String candidate : line.split(",", -1)) {
+        String plain = candidate.strip();
         if (plain.equals("*") || plain.equals(tag) || plain.equals("W/" + tag)) {
           return true;
         }
@@ -388,14 +388,14 @@ final class Dashboard implements WebServer.Handler {
   private static boolean takesGzip(Exchange exchange) {
     boolean any = false;
     for (String line : exchange.getRequestHeaders().getOrDefault("Accept-Encoding", List.of())) {
-      for (String one : line.toLowerCase(Locale.ROOT).split(",", -1)) {
-        String[] parts = one.split(";", 2);
+      for (String encoding : line.toLowerCase(Locale.ROOT).split(",", -1)) {
+        String[] parts = encoding.split(";", 2);
         String coding = parts[0].strip();
-        boolean wanted = parts.length < 2 || !NEVER.matcher(parts[1]).matches();
+        boolean accepted = parts.length < 2 || !NEVER.matcher(parts[1]).matches();
         if (coding.equals("gzip")) {
-          return wanted;
+          return accepted;
         }
-        any |= coding.equals("*") && wanted;
+        any |= coding.equals("*") && accepted;
       }
     }
     return any;

@@ -25,7 +25,7 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
   }
 
   private boolean isTrusted(InetSocketAddress address) {
-    return networks.stream().anyMatch(one -> one.contains(address));
+    return networks.stream().anyMatch(network -> network.contains(address));
   }
 
   /// The address that a trusted proxy reports, or else that of the connection.
@@ -52,7 +52,7 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
     return frameAncestors.isEmpty() || !sent(exchange)
         ? null
         : frameAncestors.stream()
-            .map(one -> one.equals("self") ? "'self'" : one)
+            .map(ancestor -> ancestor.equals("self") ? "'self'" : ancestor)
             .collect(Collectors.joining(" "));
   }
 }

@@ -139,8 +139,8 @@ class DashboardTest {
     try (var socket = new Socket(to.getAddress(), to.getPort())) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(request.append("\r\n").toString().getBytes(UTF_8));
-      byte[] answer = socket.getInputStream().readAllBytes();
-      String text = new String(answer, ISO_8859_1);
+      byte[] response = socket.getInputStream().readAllBytes();
+      String text = new String(response, ISO_8859_1);
       int end = text.indexOf("\r\n\r\n");
       List<String> head = text.substring(0, end).lines().toList();
       Map<String, String> named = new TreeMap<>();
@@ -158,11 +158,11 @@ class DashboardTest {
 
   @Test
   void the_page_is_there_for_whoever_asks_and_is_looked_after_again_each_time() throws IOException {
-    Answer answer = get("/", "Accept: */*");
+    Answer response = get("/", "Accept: */*");
 
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.text()).isEqualTo(PAGE);
-    assertThat(answer.headers())
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.text()).isEqualTo(PAGE);
+    assertThat(response.headers())
         .containsEntry("content-type", "text/html; charset=utf-8")
         .containsEntry("cache-control", "no-cache")
         .containsEntry("vary", "Accept-Encoding")
@@ -203,13 +203,13 @@ class DashboardTest {
         "identity | false",
       })
   void compressed_goes_to_those_who_take_it(String accepted, boolean taken) throws IOException {
-    Answer answer = get("/assets/index-D5dB.js", "Accept-Encoding: " + accepted);
+    Answer response = get("/assets/index-D5dB.js", "Accept-Encoding: " + accepted);
 
-    assertThat(answer.headers().get("content-encoding")).isEqualTo(taken ? "gzip" : null);
+    assertThat(response.headers().get("content-encoding")).isEqualTo(taken ? "gzip" : null);
     byte[] plain =
         taken
-            ? new GZIPInputStream(new ByteArrayInputStream(answer.body())).readAllBytes()
-            : answer.body();
+            ? new GZIPInputStream(new ByteArrayInputStream(response.body())).readAllBytes()
+            : response.body();
     assertThat(plain).isEqualTo(SCRIPT.getBytes(UTF_8));
   }
 
@@ -282,10 +282,10 @@ class DashboardTest {
         "/manual/..%5Cindex.html",
       })
   void what_is_not_the_dashboards_is_not_found(String path) throws IOException {
-    Answer answer = get(path, BROWSER);
+    Answer response = get(path, BROWSER);
 
-    assertThat(answer.status()).isEqualTo(404);
-    assertThat(answer.headers()).containsEntry("content-type", "application/problem+json");
+    assertThat(response.status()).isEqualTo(404);
+    assertThat(response.headers()).containsEntry("content-type", "application/problem+json");
   }
 
   @ParameterizedTest
@@ -318,10 +318,10 @@ class DashboardTest {
 
   @Test
   void the_manual_without_a_slash_redirects_to_a_relative_address() throws IOException {
-    Answer answer = get("/manual", BROWSER);
+    Answer response = get("/manual", BROWSER);
 
-    assertThat(answer.status()).isEqualTo(302);
-    assertThat(answer.headers()).containsEntry("location", "manual/");
+    assertThat(response.status()).isEqualTo(302);
+    assertThat(response.headers()).containsEntry("location", "manual/");
   }
 
   @Test
@@ -341,21 +341,21 @@ class DashboardTest {
 
   @Test
   void the_browser_is_told_to_allow_next_to_nothing() throws IOException {
-    Answer answer = get("/");
+    Answer response = get("/");
 
-    assertThat(answer.policy())
+    assertThat(response.policy())
         .isEqualTo(
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
                 + " font-src 'self'; connect-src 'self' ws://relais.test:* wss://relais.test:*;"
                 + " manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors"
                 + " 'none'; require-trusted-types-for 'script'");
-    assertThat(answer.headers())
+    assertThat(response.headers())
         .containsEntry("x-content-type-options", "nosniff")
         .containsEntry("referrer-policy", "no-referrer")
         .containsEntry("x-frame-options", "DENY")
         .containsEntry("cross-origin-opener-policy", "same-origin")
         .doesNotContainKey("strict-transport-security");
-    assertThat(answer.headers().get("permissions-policy")).contains("camera=()", "usb=()");
+    assertThat(response.headers().get("permissions-policy")).contains("camera=()", "usb=()");
   }
 
   @ParameterizedTest
@@ -364,9 +364,9 @@ class DashboardTest {
   void sockets_are_allowed_to_the_host_as_the_browser_calls_it(String host) throws IOException {
     String name = host.replaceAll(":\\d+$", "");
 
-    Answer answer = send("GET", "/", host);
+    Answer response = send("GET", "/", host);
 
-    assertThat(answer.policy())
+    assertThat(response.policy())
         .contains("connect-src 'self' ws://%1$s:* wss://%1$s:*;".formatted(name));
   }
 
@@ -389,10 +389,10 @@ class DashboardTest {
         "é",
       })
   void a_host_that_is_no_name_gets_into_no_header(String host) throws IOException {
-    Answer answer = send("GET", "/", host);
+    Answer response = send("GET", "/", host);
 
-    assertThat(answer.status()).isEqualTo(200);
-    assertThat(answer.policy()).contains("connect-src 'self'; manifest-src");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.policy()).contains("connect-src 'self'; manifest-src");
   }
 
   @Test

@@ -119,10 +119,10 @@ public final class ApiClient implements AutoCloseable {
 
   /// Sets the bearer token for all further requests.
   ///
-  /// @param said A session token or an API key.
+  /// @param bearerToken A session token or an API key.
   /// @return This client.
-  public ApiClient withToken(String said) {
-    token = said;
+  public ApiClient withToken(String bearerToken) {
+    token = bearerToken;
     return this;
   }
 

@@ -86,10 +86,10 @@ public sealed interface FlatAdministration permits Administration {
   }
 
   default CompletableFuture<Page<ClientState>> clients(
-      ClientQuery query, Predicate<String> wanted, @Nullable String after, int limit) {
+      ClientQuery query, Predicate<String> idFilter, @Nullable String after, int limit) {
     return parts()
         .clients()
-        .page(Conversion.to(io.relais.broker.view.ClientQuery.class, query), wanted, after, limit)
+        .page(Conversion.to(io.relais.broker.view.ClientQuery.class, query), idFilter, after, limit)
         .thenApply(page -> Page.of(ClientState.class, page));
   }
 
@@ -104,8 +104,8 @@ public sealed interface FlatAdministration permits Administration {
     return parts().clients().disconnect(clientId, session);
   }
 
-  default List<String> clientIds(@Nullable String after, int most) {
-    return parts().clients().ids(after, most);
+  default List<String> clientIds(@Nullable String after, int limit) {
+    return parts().clients().ids(after, limit);
   }
 
   default CompletableFuture<List<QueueEntry>> queue(String clientId, long from, int limit) {
@@ -113,13 +113,13 @@ public sealed interface FlatAdministration permits Administration {
   }
 
   default CompletableFuture<List<SubscriptionState>> subscriptions(
-      Predicate<String> wanted,
+      Predicate<String> idFilter,
       @Nullable String afterClient,
       @Nullable String afterFilter,
       int limit) {
     return parts()
         .subscriptions()
-        .list(wanted, afterClient, afterFilter, limit)
+        .list(idFilter, afterClient, afterFilter, limit)
         .thenApply(found -> Conversion.each(SubscriptionState.class, found));
   }
 
@@ -184,10 +184,10 @@ public sealed interface FlatAdministration permits Administration {
         .thenApply(found -> Conversion.each(TimelineEntry.class, found));
   }
 
-  default CompletableFuture<List<Story>> stories(Predicate<Story> wanted, int limit) {
+  default CompletableFuture<List<Story>> stories(Predicate<Story> filter, int limit) {
     return parts()
         .history()
-        .traces(trace -> wanted.test(new Story(trace)), limit)
+        .traces(trace -> filter.test(new Story(trace)), limit)
         .thenApply(found -> found.stream().map(Story::new).toList());
   }
 
@@ -235,7 +235,7 @@ public sealed interface FlatAdministration permits Administration {
     return parts().access().ban(client);
   }
 
-  default void onFlapping(BiConsumer<String, Duration> told) {
-    parts().access().onFlapping(told);
+  default void onFlapping(BiConsumer<String, Duration> listener) {
+    parts().access().onFlapping(listener);
   }
 }

@@ -83,10 +83,10 @@ public final class Insight {
   }
 
   public CompletableFuture<Page<FilterState>> filters(
-      Predicate<String> wanted, @Nullable String after, int limit) {
+      Predicate<String> predicate, @Nullable String after, int limit) {
     return parts
         .subscriptions()
-        .filters(wanted, after, limit)
+        .filters(predicate, after, limit)
         .thenApply(page -> Page.of(FilterState.class, page));
   }
 
@@ -95,10 +95,10 @@ public final class Insight {
   }
 
   public CompletableFuture<Page<KeptSession>> sessions(
-      @Nullable Boolean connected, Predicate<String> wanted, @Nullable String after, int limit) {
+      @Nullable Boolean connected, Predicate<String> idFilter, @Nullable String after, int limit) {
     return parts
         .clients()
-        .keptSessions(connected, wanted, after, limit)
+        .keptSessions(connected, idFilter, after, limit)
         .thenApply(page -> Page.of(KeptSession.class, page));
   }
 

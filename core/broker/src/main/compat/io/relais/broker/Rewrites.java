@@ -49,8 +49,8 @@ public final class Rewrites {
       case io.relais.broker.rewrite.Rewrites.Outcome.Same unused -> new Outcome.Same();
       case io.relais.broker.rewrite.Rewrites.Outcome.Other(String topic, int rule) ->
           new Outcome.Other(topic, rule);
-      case io.relais.broker.rewrite.Rewrites.Outcome.Refused(String why, int rule) ->
-          new Outcome.Refused(why, rule);
+      case io.relais.broker.rewrite.Rewrites.Outcome.Refused(String reason, int rule) ->
+          new Outcome.Refused(reason, rule);
     };
   }
 }

@@ -25,8 +25,9 @@ public record Watch(
     }
   }
 
-  public static Watch client(String clientId, int payloadBytesMax, Consumer<TimelineEntry> told) {
-    return new Watch(clientId, null, null, null, payloadBytesMax, told);
+  public static Watch client(
+      String clientId, int payloadBytesMax, Consumer<TimelineEntry> receiver) {
+    return new Watch(clientId, null, null, null, payloadBytesMax, receiver);
   }
 
   io.relais.broker.trace.Watch successor() {

@@ -146,7 +146,7 @@ public final class AccessControl {
   /// disconnects their clients. For users in the state, [NodeEffects] does the same.
   public void onUsersChanged(Collection<String> usernames) {
     Set<String> changed = Set.copyOf(usernames);
-    eachConnection(one -> one.admission().onUsersChanged(changed));
+    eachConnection(connection -> connection.admission().onUsersChanged(changed));
   }
 
   /// Whether a client that may read only a part of a plain filter can subscribe to it.
@@ -189,16 +189,17 @@ public final class AccessControl {
   /// Disconnects the clients that now belong elsewhere.
   ///
   /// @return completes when the store has counted what new tenants have
-  public CompletableFuture<?> setTenancy(Tenancy.Settings wanted) {
-    Tenancy next = tenancy().changed(wanted, store.node());
+  public CompletableFuture<?> setTenancy(Tenancy.Settings desired) {
+    Tenancy next = tenancy().changed(desired, store.node());
     rates.setTenants(
-        wanted.tenants().stream()
+        desired.tenants().stream()
             .collect(Collectors.toMap(TenantSettings::mount, TenantSettings::rates)));
     rules.tenants().set(next);
     recheckTenants();
     Map<String, MountUsage> usages =
         next.all().stream()
-            .collect(Collectors.toMap(one -> one.settings().mount().prefix(), Tenant::stored));
+            .collect(
+                Collectors.toMap(tenant -> tenant.settings().mount().prefix(), Tenant::stored));
     return adminExecutor.queryState(
         state -> {
           state.countFor(usages);
@@ -209,7 +210,7 @@ public final class AccessControl {
   /// Disconnects the clients that now belong elsewhere, also because another node has recorded them
   /// as members of a tenant.
   public void recheckTenants() {
-    eachConnection(one -> one.admission().onTenancy());
+    eachConnection(connection -> connection.admission().onTenancy());
   }
 
   public Tenancy tenancy() {
@@ -240,7 +241,7 @@ public final class AccessControl {
                   session.loop().eventLoop().execute(() -> session.connection().onBans(added)));
       return;
     }
-    eachConnection(one -> one.admission().onBans(added));
+    eachConnection(connection -> connection.admission().onBans(added));
   }
 
   /// The bans that would apply to a client if it had no tenant, each with such a client.

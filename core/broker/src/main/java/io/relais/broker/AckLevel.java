@@ -47,15 +47,15 @@ public enum AckLevel {
     if (!view.hasUserProperty()) {
       return null;
     }
-    AckLevel asked = null;
+    AckLevel requested = null;
     int start = view.userProperty(PROPERTY_BYTES, view.propertiesStart());
     while (start >= 0) {
       int end = view.userPropertyEnd(start);
       AckLevel level = of(view.array(), start, end);
-      asked = asked == null ? level : asked.or(level);
+      requested = requested == null ? level : requested.or(level);
       start = view.userProperty(PROPERTY_BYTES, end);
     }
-    return asked;
+    return requested;
   }
 
   private static AckLevel of(byte[] array, int start, int end) {

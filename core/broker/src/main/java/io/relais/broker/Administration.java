@@ -29,8 +29,8 @@ public final class Administration implements FlatAdministration, AutoCloseable {
     private static final long serialVersionUID = 1;
     private final transient ReasonCode reason;
 
-    Refused(ReasonCode reason, String why) {
-      super(why);
+    Refused(ReasonCode reason, String message) {
+      super(message);
       this.reason = reason;
     }
 

@@ -123,12 +123,12 @@ public final class Broker implements AutoCloseable {
     var tree = new SubscriptionTree(node.loops(), node.sharedPolicy());
     var router = new Router(tree, store.durable(), node.loops(), node.ackRules());
     var budgets = new NodeBudgets(node.memoryBytes());
-    List<LoopParts> made = new ArrayList<>();
+    List<LoopParts> createdParts = new ArrayList<>();
     for (EventExecutor executor : group) {
       var thread = (EventLoop) executor;
       var loop =
           new Loop(
-              made.size(),
+              createdParts.size(),
               store.node(),
               thread,
               store.lane(thread),
@@ -137,10 +137,10 @@ public final class Broker implements AutoCloseable {
               drops,
               tree::meterDrop,
               rules::tenancy);
-      made.add(LoopParts.of(loop, node, router, sessionRegistry, connectionCount));
-      byEventLoop.put(thread, made.getLast());
+      createdParts.add(LoopParts.of(loop, node, router, sessionRegistry, connectionCount));
+      byEventLoop.put(thread, createdParts.getLast());
     }
-    parts = List.copyOf(made);
+    parts = List.copyOf(createdParts);
     List<Loop> loops = parts.stream().map(LoopParts::loop).toList();
     List<Distributor> distributors = parts.stream().map(LoopParts::distributor).toList();
 
@@ -212,7 +212,7 @@ public final class Broker implements AutoCloseable {
         new Administration(
             () -> services, parts, drops, flapping, counters, listenerCounters, documents);
 
-    parts.forEach(one -> one.start(distributors, store));
+    parts.forEach(loopParts -> loopParts.start(distributors, store));
     dispatchers.start(remote);
     store.start(limits, effects);
     system.start();
@@ -283,7 +283,7 @@ public final class Broker implements AutoCloseable {
   /// While it holds them, listeners have their ports, but connections wait in the system's queue.
   public void holdClients(boolean holds) {
     holdsClients = holds;
-    listeners.forEach(one -> one.listener().onHoldChanged());
+    listeners.forEach(listener -> listener.listener().onHoldChanged());
   }
 
   public boolean holdsClients() {
@@ -346,9 +346,10 @@ public final class Broker implements AutoCloseable {
     listener.close();
     listeners.remove(listener);
     eachConnection(
-        one -> {
-          if (one.via() == listener) {
-            one.life()
+        connection -> {
+          if (connection.via() == listener) {
+            connection
+                .life()
                 .disconnectForMaintenance(
                     ReasonCode.ADMINISTRATIVE_ACTION, "the listener was closed or changed");
           }
@@ -357,7 +358,7 @@ public final class Broker implements AutoCloseable {
 
   /// Disconnects all clients, so that they use another node of the cluster. Does not wait for them.
   public void sendClientsAway() {
-    eachConnection(one -> one.life().sendAway());
+    eachConnection(connection -> connection.life().sendAway());
   }
 
   /// Like [#moveClients], without the result.
@@ -377,7 +378,7 @@ public final class Broker implements AutoCloseable {
           all.thenCombine(
               CompletableFuture.supplyAsync(
                   () -> moveClients(part.connections(), address, left), part.loop().eventLoop()),
-              (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+              (movedSoFar, more) -> Stream.concat(movedSoFar.stream(), more.stream()).toList());
     }
     return all;
   }
@@ -402,8 +403,9 @@ public final class Broker implements AutoCloseable {
 
   /// Stops accepting clients, and closes their connections without a word, as a crash would.
   public void cutClients() {
-    listeners.forEach(one -> one.listener().stopAccepting());
-    parts.forEach(loop -> loop.connections().submitForEach(one -> one.life().closeNow()));
+    listeners.forEach(listener -> listener.listener().stopAccepting());
+    parts.forEach(
+        loop -> loop.connections().submitForEach(connection -> connection.life().closeNow()));
   }
 
   /// Changes the settings. They apply to new connections, because CONNACK has told the connected
@@ -418,14 +420,15 @@ public final class Broker implements AutoCloseable {
   private long storeAndBufferBytes() {
     StateSizes sizes = store.sizes();
     // Tables in memory hold the messages, and triple the size of sessions.
-    long ofStore = store.isDurable() ? sizes.heapBytes() : 3 * sizes.heapBytes() + sizes.bytes();
-    return ofStore + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
+    long storeBytes = store.isDurable() ? sizes.heapBytes() : 3 * sizes.heapBytes() + sizes.bytes();
+    return storeBytes + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
   }
 
   private void onFailedHandshake(SocketAddress from, Cause cause) {
-    for (LoopParts one : parts) {
-      if (one.loop().inEventLoop()) {
-        one.devices()
+    for (LoopParts loopParts : parts) {
+      if (loopParts.loop().inEventLoop()) {
+        loopParts
+            .devices()
             .onRefusedLogin(
                 Client.unknown(cause.clientId(), from),
                 store.logTimeMillis(),
@@ -436,7 +439,7 @@ public final class Broker implements AutoCloseable {
   }
 
   private void eachConnection(Consumer<Connection> action) {
-    parts.forEach(one -> one.connections().submitForEach(action));
+    parts.forEach(loopParts -> loopParts.connections().submitForEach(action));
   }
 
   private LoopParts loopOf(EventLoop eventLoop) {
@@ -479,8 +482,8 @@ public final class Broker implements AutoCloseable {
   /// Stops accepting clients, and disconnects all. They have five seconds to close their
   /// connections.
   public void closeClients() throws InterruptedException {
-    listeners.forEach(one -> one.listener().stopAccepting());
-    eachConnection(one -> one.life().shutDown());
+    listeners.forEach(listener -> listener.listener().stopAccepting());
+    eachConnection(connection -> connection.life().shutDown());
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GOODBYE_MILLIS);
 
     while (connectionCount.get() > 0 && System.nanoTime() < deadline) {
@@ -501,7 +504,7 @@ public final class Broker implements AutoCloseable {
       services.remote().close();
       administration.close();
       if (group.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(2, TimeUnit.SECONDS)) {
-        parts.forEach(one -> one.buffers().close());
+        parts.forEach(loopParts -> loopParts.buffers().close());
       }
       acceptor.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(2, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

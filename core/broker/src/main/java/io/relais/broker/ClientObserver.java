@@ -6,7 +6,7 @@ import io.relais.protocol.Packet;
 /// Hears what clients do, on their loops. So it must not wait.
 public interface ClientObserver {
   /// @return for [Client#attachment]
-  Object attach(Packet.Connect said);
+  Object attach(Packet.Connect connect);
 
   void onConnected(Client client);
 

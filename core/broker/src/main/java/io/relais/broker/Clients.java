@@ -49,16 +49,16 @@ public final class Clients {
 
   /// A page of clients, sorted by id.
   ///
-  /// @param wanted selects client ids
+  /// @param idFilter selects client ids
   /// @param after the last id of the previous page; null: from the first
   public CompletableFuture<Page<ClientState>> page(
-      ClientQuery query, Predicate<String> wanted, @Nullable String after, int limit) {
-    Predicate<String> all = id -> wanted.test(id) && matches(query, sessionRegistry.get(id));
+      ClientQuery query, Predicate<String> idFilter, @Nullable String after, int limit) {
+    Predicate<String> all = id -> idFilter.test(id) && matches(query, sessionRegistry.get(id));
     List<String> ids = ids(all, after, limit + 1);
-    List<String> some = ids.subList(0, Math.min(limit, ids.size()));
-    String next = ids.size() > limit ? some.getLast() : null;
+    List<String> pageIds = ids.subList(0, Math.min(limit, ids.size()));
+    String next = ids.size() > limit ? pageIds.getLast() : null;
     // A client that came or went since then is left out. The next page still begins after its id.
-    return states(some)
+    return states(pageIds)
         .thenApply(states -> new Page<>(states.stream().filter(query::matches).toList(), next));
   }
 
@@ -67,28 +67,28 @@ public final class Clients {
   ///
   /// @param byBytes whether bytes count, or messages
   public CompletableFuture<List<ClientState>> busiest(
-      ClientQuery query, Predicate<String> wanted, boolean byBytes, int limit) {
+      ClientQuery query, Predicate<String> idFilter, boolean byBytes, int limit) {
     record Rated(String id, double rate) {}
-    var most =
+    var top =
         new PriorityQueue<Rated>(
             Comparator.comparingDouble(Rated::rate)
                 .thenComparing(Rated::id, Comparator.reverseOrder()));
     long now = store.logTimeMillis();
     for (String id : sessionRegistry.clientIds()) {
       Session session = sessionRegistry.get(id);
-      if (session != null && wanted.test(id) && matches(query, session)) {
+      if (session != null && idFilter.test(id) && matches(query, session)) {
         Traffic traffic = session.inbound().traffic();
         double rate =
             traffic == null
                 ? 0
                 : byBytes ? traffic.bytesPerSecond(now) : traffic.messagesPerSecond(now);
-        most.add(new Rated(id, rate));
-        if (most.size() > limit) {
-          most.poll();
+        top.add(new Rated(id, rate));
+        if (top.size() > limit) {
+          top.poll();
         }
       }
     }
-    return states(most.stream().map(Rated::id).toList());
+    return states(top.stream().map(Rated::id).toList());
   }
 
   private static boolean matches(ClientQuery query, @Nullable Session session) {
@@ -106,20 +106,20 @@ public final class Clients {
   /// Client ids, sorted.
   ///
   /// @param after the last id that the caller has; null: from the first
-  public List<String> ids(@Nullable String after, int most) {
-    return ids(id -> true, after, most);
+  public List<String> ids(@Nullable String after, int limit) {
+    return ids(id -> true, after, limit);
   }
 
-  public List<String> ids(Predicate<String> wanted, @Nullable String after, int most) {
+  public List<String> ids(Predicate<String> idFilter, @Nullable String after, int limit) {
     var first = new PriorityQueue<String>(Comparator.reverseOrder());
-    Set<String> kept = store.clientIds();
-    gather(first, kept, wanted, after, most);
+    Set<String> storedIds = store.clientIds();
+    gather(first, storedIds, idFilter, after, limit);
     gather(
         first,
         sessionRegistry.clientIds(),
-        id -> !kept.contains(id) && wanted.test(id),
+        id -> !storedIds.contains(id) && idFilter.test(id),
         after,
-        most);
+        limit);
     List<String> sorted = new ArrayList<>(new HashSet<>(first));
     sorted.sort(Comparator.naturalOrder());
     return sorted;
@@ -128,15 +128,15 @@ public final class Clients {
   private static void gather(
       PriorityQueue<String> first,
       Collection<String> ids,
-      Predicate<String> wanted,
+      Predicate<String> idFilter,
       @Nullable String after,
-      int most) {
+      int limit) {
     for (String id : ids) {
       boolean isAfter = after == null || id.compareTo(after) > 0;
-      String last = first.size() < most ? null : first.peek();
-      if (isAfter && (last == null || id.compareTo(last) < 0) && wanted.test(id)) {
+      String last = first.size() < limit ? null : first.peek();
+      if (isAfter && (last == null || id.compareTo(last) < 0) && idFilter.test(id)) {
         first.add(id);
-        if (first.size() > most) {
+        if (first.size() > limit) {
           first.poll();
         }
       }
@@ -210,7 +210,7 @@ public final class Clients {
   /// @return whether there was anything to close or end
   public CompletableFuture<Boolean> disconnect(String clientId, boolean endSession) {
     CompletableFuture<Boolean> closed =
-        close(clientId, (life, then) -> life.end(ReasonCode.ADMINISTRATIVE_ACTION, then));
+        close(clientId, (life, onClosed) -> life.end(ReasonCode.ADMINISTRATIVE_ACTION, onClosed));
     if (!endSession) {
       return closed;
     }
@@ -229,7 +229,7 @@ public final class Clients {
   }
 
   private CompletableFuture<Boolean> close(
-      String clientId, BiConsumer<SessionConnection.Termination, Runnable> how) {
+      String clientId, BiConsumer<SessionConnection.Termination, Runnable> closeAction) {
     Session session = sessionRegistry.get(clientId);
     if (session == null) {
       return CompletableFuture.completedFuture(false);
@@ -238,32 +238,34 @@ public final class Clients {
     session
         .loop()
         .eventLoop()
-        .execute(() -> how.accept(session.connection().life(), () -> closed.complete(true)));
+        .execute(
+            () -> closeAction.accept(session.connection().life(), () -> closed.complete(true)));
     return closed;
   }
 
   /// A page of stored sessions, sorted by client id.
   ///
   /// @param connected whether the client is connected; null: either
-  /// @param wanted selects client ids
+  /// @param idFilter selects client ids
   /// @param after the last id of the previous page; null: from the first
   public CompletableFuture<Page<KeptSession>> keptSessions(
-      @Nullable Boolean connected, Predicate<String> wanted, @Nullable String after, int limit) {
+      @Nullable Boolean connected, Predicate<String> idFilter, @Nullable String after, int limit) {
     Predicate<String> all =
         id ->
             store.hasSession(id)
                 // A cluster also stores which node has a transient session.
                 && (!store.isShared() || store.isPersistent(id))
-                && wanted.test(id)
+                && idFilter.test(id)
                 && (connected == null || connected == (nodeOf(id) != null));
     List<String> ids = ids(all, after, limit + 1);
-    List<String> some = ids.subList(0, Math.min(limit, ids.size()));
-    String next = ids.size() > limit ? some.getLast() : null;
+    List<String> pageIds = ids.subList(0, Math.min(limit, ids.size()));
+    String next = ids.size() > limit ? pageIds.getLast() : null;
     return adminExecutor
-        .keptSessions(some)
+        .keptSessions(pageIds)
         .thenApply(
-            kept ->
-                new Page<>(some.stream().filter(kept::containsKey).map(kept::get).toList(), next));
+            stored ->
+                new Page<>(
+                    pageIds.stream().filter(stored::containsKey).map(stored::get).toList(), next));
   }
 
   /// The stored sessions of these clients, by client ID. Clients without one are left out.

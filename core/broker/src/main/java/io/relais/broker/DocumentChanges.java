@@ -47,7 +47,9 @@ public final class DocumentChanges implements AutoCloseable {
     while (!closed) {
       for (String collection : Set.copyOf(changed)) {
         changed.remove(collection); // before it is read: what changes from now on is noted anew
-        listeners.getOrDefault(collection, List.of()).forEach(one -> refresh(collection, one));
+        listeners
+            .getOrDefault(collection, List.of())
+            .forEach(listener -> refresh(collection, listener));
       }
       if (changed.isEmpty()) {
         LockSupport.park(this);

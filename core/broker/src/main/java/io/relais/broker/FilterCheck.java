@@ -47,13 +47,14 @@ public final class FilterCheck {
     this.configuredQueues = configuredQueues;
   }
 
-  public Result of(Client client, SubscriptionFilter asked, int qos, boolean noLocal) {
-    SubscriptionFilter filter = asked;
-    switch (rewrites.now().ofFilter(asked, client)) {
+  public Result of(Client client, SubscriptionFilter requested, int qos, boolean noLocal) {
+    SubscriptionFilter filter = requested;
+    switch (rewrites.now().ofFilter(requested, client)) {
       case Rewrites.Outcome.Same() -> {}
-      case Rewrites.Outcome.Other(String other, int unused) -> filter = Rewrites.with(asked, other);
-      case Rewrites.Outcome.Refused(String why, int unused) -> {
-        return invalid(why);
+      case Rewrites.Outcome.Other(String other, int unused) ->
+          filter = Rewrites.with(requested, other);
+      case Rewrites.Outcome.Refused(String reason, int unused) -> {
+        return invalid(reason);
       }
     }
     int levels = Topics.levels(filter.filter());
@@ -62,18 +63,19 @@ public final class FilterCheck {
           "the filter has %d levels, the limit is %d (limits.topic-levels)"
               .formatted(levels, settings.limits().topicLevels()));
     }
-    if (asked.isIncomplete() || filter.isIncomplete()) {
+    if (requested.isIncomplete() || filter.isIncomplete()) {
       return invalid("expected $queue/<name>/<filter> or $replay/<from>/<filter>");
     }
     if (filter.group() != null && Topics.problemWithFilter(filter.text()) != null) {
       return invalid("the rewritten filter is too long");
     }
     var passed = new Passed(filter, Math.min(qos, settings.mqtt().maxQos())); // [MQTT-3.2.2-10]
-    boolean isOn = store.format() >= ClusterFormats.SECOND;
+    boolean isFinalized = store.format() >= ClusterFormats.SECOND;
     return switch (filter.kind()) {
       case PLAIN, SHARED, EXCLUSIVE -> passed;
-      case QUEUE -> isOn ? checkQueue(passed, noLocal, !filter.equals(asked)) : NOT_FINALIZED;
-      case REPLAY -> isOn ? checkReplay(passed) : NOT_FINALIZED;
+      case QUEUE ->
+          isFinalized ? checkQueue(passed, noLocal, !filter.equals(requested)) : NOT_FINALIZED;
+      case REPLAY -> isFinalized ? checkReplay(passed) : NOT_FINALIZED;
     };
   }
 
@@ -112,7 +114,7 @@ public final class FilterCheck {
     return passed;
   }
 
-  private static Refused invalid(String why) {
-    return new Refused(ReasonCode.TOPIC_FILTER_INVALID, why);
+  private static Refused invalid(String reason) {
+    return new Refused(ReasonCode.TOPIC_FILTER_INVALID, reason);
   }
 }

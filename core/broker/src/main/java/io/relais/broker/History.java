@@ -55,9 +55,9 @@ public final class History {
   }
 
   /// Recent messages and what happened to them, newest first.
-  public CompletableFuture<List<MessageTrace>> traces(Predicate<MessageTrace> wanted, int limit) {
+  public CompletableFuture<List<MessageTrace>> traces(Predicate<MessageTrace> filter, int limit) {
     return adminExecutor
-        .queryLoops(loop -> loop.traces().newest(wanted, limit))
+        .queryLoops(loop -> loop.traces().newest(filter, limit))
         .thenApply(
             traces ->
                 traces.stream()
@@ -102,7 +102,9 @@ public final class History {
             .map(
                 loop ->
                     CompletableFuture.runAsync(
-                        () -> loop.connections().forEach(one -> one.trace().refreshWatches()),
+                        () ->
+                            loop.connections()
+                                .forEach(connection -> connection.trace().refreshWatches()),
                         loop.loop().eventLoop()))
             .toArray(CompletableFuture[]::new));
   }

@@ -150,10 +150,12 @@ public final class Measurements {
 
   private void updateLoops() {
     for (LoopParts parts : loops) {
-      Distributor one = parts.distributor();
-      one.loop()
+      Distributor distributor = parts.distributor();
+      distributor
+          .loop()
           .eventLoop()
-          .execute(() -> one.delivery().meterBy(tree.hasMeters() ? one.routes() : null));
+          .execute(
+              () -> distributor.delivery().meterBy(tree.hasMeters() ? distributor.routes() : null));
     }
   }
 
@@ -180,17 +182,21 @@ public final class Measurements {
                 adminExecutor
                     .keptSessions(slow.stream().map(SlowSubscriber::clientId).toList())
                     .thenApply(
-                        kept ->
+                        stored ->
                             slow.stream()
-                                .map(one -> withStored(one, kept.get(one.clientId())))
+                                .map(
+                                    subscriber ->
+                                        withStored(subscriber, stored.get(subscriber.clientId())))
                                 .toList()));
   }
 
   /// A loop counts by the sequences of the queue, and so includes messages that the store dropped.
-  private static SlowSubscriber withStored(SlowSubscriber one, @Nullable KeptSession session) {
+  private static SlowSubscriber withStored(
+      SlowSubscriber subscriber, @Nullable KeptSession session) {
     return session == null
-        ? one
-        : one.withStored(Math.max(0, session.queuedMessages() - one.inFlightMessages()));
+        ? subscriber
+        : subscriber.withStored(
+            Math.max(0, session.queuedMessages() - subscriber.inFlightMessages()));
   }
 
   public CompletableFuture<?> forgetSlowSubscribers() {

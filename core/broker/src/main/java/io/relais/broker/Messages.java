@@ -120,8 +120,8 @@ public final class Messages {
     return message.retain() && message.payload().length == 0;
   }
 
-  private static <T> CompletableFuture<T> refused(ReasonCode reason, String why) {
-    return CompletableFuture.failedFuture(new Administration.Refused(reason, why));
+  private static <T> CompletableFuture<T> refused(ReasonCode reason, String description) {
+    return CompletableFuture.failedFuture(new Administration.Refused(reason, description));
   }
 
   private CompletableFuture<AckLevel> delay(Message message, DelayedTopic delayed) {
@@ -153,11 +153,11 @@ public final class Messages {
               if (route.copier() != null) {
                 loop.storeCopy(route.copier(), message, true);
               }
-              boolean keeps =
+              boolean needsStore =
                   message.retain()
                       || route.isDurable(message.qos())
                       || message.qos() > 0 && store.isShared();
-              if (!keeps) {
+              if (!needsStore) {
                 if (route.recorded()) {
                   loop.record(message);
                 }
@@ -227,7 +227,7 @@ public final class Messages {
   public CompletableFuture<?> afterArrived() {
     return CompletableFuture.allOf(
             distributors.stream()
-                .map(one -> afterArrived(one.loop()))
+                .map(distributor -> afterArrived(distributor.loop()))
                 .toArray(CompletableFuture<?>[]::new))
         .thenCompose(unused -> afterStoredAreDelivered());
   }
@@ -243,7 +243,7 @@ public final class Messages {
 
   private CompletableFuture<?> afterArrived(Loop loop) {
     var done = new CompletableFuture<Boolean>();
-    Runnable ask =
+    Runnable awaitStore =
         () -> {
           if (store.hasQuorum()) {
             loop.lane().look(state -> true, done::complete);
@@ -255,7 +255,7 @@ public final class Messages {
     // A loop reads between two timers, but not between two tasks.
     loop.eventLoop()
         .schedule(
-            () -> loop.eventLoop().schedule(ask, 1, TimeUnit.MILLISECONDS),
+            () -> loop.eventLoop().schedule(awaitStore, 1, TimeUnit.MILLISECONDS),
             0,
             TimeUnit.MILLISECONDS);
     return done;

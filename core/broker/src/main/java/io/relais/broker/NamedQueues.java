@@ -44,11 +44,11 @@ public final class NamedQueues {
     configuredQueues.set(queues);
     return CompletableFuture.allOf(
         queues.stream()
-            .filter(one -> !store.durable().hasQueue(one))
+            .filter(queue -> !store.durable().hasQueue(queue))
             .map(
-                one ->
+                queue ->
                     adminExecutor
-                        .submit(new Command.OpenQueue(one, Integer.MAX_VALUE))
+                        .submit(new Command.OpenQueue(queue, Integer.MAX_VALUE))
                         .thenAccept(Administration.Refused::throwIf))
             .toArray(CompletableFuture<?>[]::new));
   }
@@ -68,8 +68,8 @@ public final class NamedQueues {
 
   /// The connected consumers on all nodes.
   public int consumers(SubscriptionFilter queue) {
-    SharedGroup here = tree.group(queue);
-    return (here == null ? 0 : here.size())
+    SharedGroup localGroup = tree.group(queue);
+    return (localGroup == null ? 0 : localGroup.size())
         + tree.elsewhere(queue).stream().mapToInt(RemoteMembers::count).sum();
   }
 

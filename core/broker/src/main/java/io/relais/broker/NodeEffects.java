@@ -193,9 +193,9 @@ final class NodeEffects implements Effects {
 
   @Override
   public void entrusted(long position, Message message, List<Command.Served> served) {
-    for (Command.Served one : served) {
+    for (Command.Served assignment : served) {
       remote.trackUnconfirmed(
-          one.node(), new UnconfirmedMessages.Entry(position, message, one.group()));
+          assignment.node(), new UnconfirmedMessages.Entry(position, message, assignment.group()));
     }
   }
 
@@ -249,7 +249,9 @@ final class NodeEffects implements Effects {
       Set<String> changed = Set.copyOf(changedUsers);
       changedUsers.clear();
       loops.forEach(
-          loop -> loop.connections().submitForEach(one -> one.admission().onUsersChanged(changed)));
+          loop ->
+              loop.connections()
+                  .submitForEach(connection -> connection.admission().onUsersChanged(changed)));
     }
     published.flush();
     if (chosenAt != 0) {

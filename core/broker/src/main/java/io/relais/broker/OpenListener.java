@@ -83,9 +83,9 @@ public final class OpenListener {
 
   /// Changes settings that need no new socket. They apply to new connections.
   ///
-  /// @param now settings for which [ListenerSettings#needsNoOtherSocket] is true
-  public void change(ListenerSettings now, AckLevel level) {
-    listener().change(now);
+  /// @param newSettings settings for which [ListenerSettings#needsNoOtherSocket] is true
+  public void change(ListenerSettings newSettings, AckLevel level) {
+    listener().change(newSettings);
     ackLevel = level;
   }
 

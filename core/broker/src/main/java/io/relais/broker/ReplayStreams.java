@@ -89,11 +89,11 @@ public final class ReplayStreams {
 
   private Command want() {
     List<Command.WantedStream> streams = new ArrayList<>();
-    for (Wanted one : wanted) {
+    for (Wanted stream : wanted) {
       long id = ThreadLocalRandom.current().nextLong(1, 1L << 53); // exact in any JSON reader
       streams.add(
           new Command.WantedStream(
-              Streams.REPLAY + one.name, id, one.filter, List.of(Streams.REPLAY)));
+              Streams.REPLAY + stream.name, id, stream.filter, List.of(Streams.REPLAY)));
     }
     return new Command.WantReplayStreams(self(), streams);
   }
@@ -111,19 +111,19 @@ public final class ReplayStreams {
       return;
     }
     ClusterView cluster = store.cluster();
-    Set<String> gone = new HashSet<>();
-    streams.forEach(stream -> gone.addAll(stream.wanted().keySet()));
-    gone.remove(self());
+    Set<String> removedNodes = new HashSet<>();
+    streams.forEach(stream -> removedNodes.addAll(stream.wanted().keySet()));
+    removedNodes.remove(self());
     if (cluster != null) {
-      gone.removeAll(cluster.members());
-      gone.removeAll(cluster.addresses().keySet());
+      removedNodes.removeAll(cluster.members());
+      removedNodes.removeAll(cluster.addresses().keySet());
     }
-    gone.forEach(node -> submit(new Command.WantReplayStreams(node, List.of()), () -> {}));
+    removedNodes.forEach(node -> submit(new Command.WantReplayStreams(node, List.of()), () -> {}));
     trim(store.logTimeMillis());
   }
 
-  private boolean isStored(Wanted one) {
-    StreamState stream = store.replayStreams().get(Streams.REPLAY + one.name);
+  private boolean isStored(Wanted configuredStream) {
+    StreamState stream = store.replayStreams().get(Streams.REPLAY + configuredStream.name);
     return stream != null && stream.wanted().containsKey(self());
   }
 
@@ -131,9 +131,9 @@ public final class ReplayStreams {
   private void trim(long nowMillis) {
     Streams streams = store.replayStreams();
     List<Command.Cutoff> cutoffs = new ArrayList<>();
-    for (Wanted one : wanted) {
-      StreamState stream = streams.get(Streams.REPLAY + one.name);
-      long oldestMillis = nowMillis - one.retention.toMillis();
+    for (Wanted configuredStream : wanted) {
+      StreamState stream = streams.get(Streams.REPLAY + configuredStream.name);
+      long oldestMillis = nowMillis - configuredStream.retention.toMillis();
       if (stream != null
           && stream.first() < stream.next()
           && stream.oldestMillis() < oldestMillis) {
@@ -144,7 +144,7 @@ public final class ReplayStreams {
     if (!cutoffs.isEmpty()
         || streams.bytesMax() > configuredBytes
         || Math.abs(bytesMax - streams.bytesMax()) > bytesMax / 10
-        || streams.all().stream().anyMatch(one -> one.wanted().isEmpty())) {
+        || streams.all().stream().anyMatch(state -> state.wanted().isEmpty())) {
       long before = deletedMessages();
       submit(
           new Command.TrimReplayStreams(bytesMax, cutoffs),
@@ -168,31 +168,33 @@ public final class ReplayStreams {
     return Math.min(configuredBytes, Math.max(SMALL_BYTES, room));
   }
 
-  private void submit(Command command, Runnable then) {
+  private void submit(Command command, Runnable onDone) {
     unanswered++;
     loop.lane()
         .submit(
             command,
             unused -> {
               unanswered--;
-              then.run();
+              onDone.run();
             });
   }
 
   /// Sorted by name.
   public CompletableFuture<List<Status>> list() {
-    return adminExecutor.queryLoops(one -> one.replays().streams()).thenApply(this::statuses);
+    return adminExecutor
+        .queryLoops(loopParts -> loopParts.replays().streams())
+        .thenApply(this::statuses);
   }
 
   private List<Status> statuses(List<Long> followed) {
     return store.replayStreams().all().stream()
-        .filter(one -> !one.wanted().isEmpty())
+        .filter(stream -> !stream.wanted().isEmpty())
         .map(
-            one ->
+            stream ->
                 new Status(
-                    one.name().substring(Streams.REPLAY.length()),
-                    one,
-                    Collections.frequency(followed, one.id())))
+                    stream.name().substring(Streams.REPLAY.length()),
+                    stream,
+                    Collections.frequency(followed, stream.id())))
         .sorted(Comparator.comparing(Status::name))
         .toList();
   }

@@ -25,7 +25,10 @@ public enum SubscriptionIdentifiers {
         && connect.intValue(Property.REQUEST_PROBLEM_INFORMATION, 0) == 1
         && connect.entries().stream()
             .map(Properties.Entry::property)
-            .filter(one -> one != Property.USER_PROPERTY && one != Property.SESSION_EXPIRY_INTERVAL)
+            .filter(
+                property ->
+                    property != Property.USER_PROPERTY
+                        && property != Property.SESSION_EXPIRY_INTERVAL)
             .toList()
             .equals(
                 List.of(

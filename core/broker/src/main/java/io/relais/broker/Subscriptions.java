@@ -79,37 +79,37 @@ public final class Subscriptions {
 
   /// Subscriptions, sorted by client id and then by filter.
   ///
-  /// @param wanted selects client ids
+  /// @param idFilter selects client ids
   /// @param afterClient the client of the last subscription of the previous page; null: from the
   ///   first
   /// @param afterFilter its filter, as the client wrote it; null: the previous page had all of that
   ///   client's subscriptions
   public CompletableFuture<List<SubscriptionState>> list(
-      Predicate<String> wanted,
+      Predicate<String> idFilter,
       @Nullable String afterClient,
       @Nullable String afterFilter,
       int limit) {
-    return list(wanted, afterClient, afterFilter, limit, limit);
+    return list(idFilter, afterClient, afterFilter, limit, limit);
   }
 
   /// Some clients have no subscriptions, so this goes on until the page is full.
   private CompletableFuture<List<SubscriptionState>> list(
-      Predicate<String> wanted,
+      Predicate<String> idFilter,
       @Nullable String afterClient,
       @Nullable String afterFilter,
       int limit,
       int clientsAtOnce) {
-    List<String> ids = clients.ids(wanted, afterClient, clientsAtOnce);
-    boolean areAll = ids.size() < clientsAtOnce;
-    if (afterClient != null && afterFilter != null && wanted.test(afterClient)) {
+    List<String> ids = clients.ids(idFilter, afterClient, clientsAtOnce);
+    boolean isLastBatch = ids.size() < clientsAtOnce;
+    if (afterClient != null && afterFilter != null && idFilter.test(afterClient)) {
       ids.addFirst(afterClient); // the last client of the previous page may have more
     }
     return listOf(ids, afterClient, afterFilter, limit)
         .thenComposeAsync(
             found ->
-                areAll || found.size() == limit
+                isLastBatch || found.size() == limit
                     ? CompletableFuture.completedFuture(found)
-                    : list(wanted, ids.getLast(), null, limit - found.size(), CLIENTS_AT_ONCE)
+                    : list(idFilter, ids.getLast(), null, limit - found.size(), CLIENTS_AT_ONCE)
                         .thenApply(more -> Stream.concat(found.stream(), more.stream()).toList()),
             Threads.light()::start); // not on a loop, because it reads all client IDs
   }
@@ -123,20 +123,22 @@ public final class Subscriptions {
         (online, stored) -> {
           List<SubscriptionState> found = new ArrayList<>();
           for (String id : ids) {
-            List<StoredSubscription> of = online.get(id);
-            if (of == null) {
+            List<StoredSubscription> subscriptions = online.get(id);
+            if (subscriptions == null) {
               KeptSession session = stored.get(id);
-              of = session == null ? List.of() : session.subscriptions();
+              subscriptions = session == null ? List.of() : session.subscriptions();
             }
-            of.stream()
+            subscriptions.stream()
                 .filter(
-                    one ->
+                    subscription ->
                         !id.equals(afterClient)
                             || afterFilter == null
-                            || one.filter().text().compareTo(afterFilter) > 0)
-                .sorted(Comparator.comparing((StoredSubscription one) -> one.filter().text()))
+                            || subscription.filter().text().compareTo(afterFilter) > 0)
+                .sorted(
+                    Comparator.comparing(
+                        (StoredSubscription subscription) -> subscription.filter().text()))
                 .limit(limit - found.size())
-                .forEach(one -> found.add(new SubscriptionState(id, one)));
+                .forEach(subscription -> found.add(new SubscriptionState(id, subscription)));
             if (found.size() >= limit) {
               break;
             }
@@ -239,32 +241,32 @@ public final class Subscriptions {
 
   /// A page of the filters that somebody subscribed to, sorted.
   ///
-  /// @param wanted selects filters, written like those of [FilterState]
+  /// @param predicate selects filters, written like those of [FilterState]
   /// @param after the last filter of the previous page; null: from the first
   public CompletableFuture<Page<FilterState>> filters(
-      Predicate<String> wanted, @Nullable String after, int limit) {
-    List<String> filters = firstFilters(wanted, after, limit + 1);
-    List<String> some = filters.subList(0, Math.min(limit, filters.size()));
-    String next = filters.size() > limit ? some.getLast() : null;
-    var counts = new AtomicIntegerArray(some.size());
+      Predicate<String> predicate, @Nullable String after, int limit) {
+    List<String> filters = firstFilters(predicate, after, limit + 1);
+    List<String> pageFilters = filters.subList(0, Math.min(limit, filters.size()));
+    String next = filters.size() > limit ? pageFilters.getLast() : null;
+    var counts = new AtomicIntegerArray(pageFilters.size());
     return adminExecutor
         .queryLoops(
             loop -> {
-              countTransient(loop.loop(), some, counts);
+              countTransient(loop.loop(), pageFilters, counts);
               return List.<FilterState>of();
             })
         .thenApply(
             counted -> {
-              List<FilterState> states = new ArrayList<>(some.size());
-              for (int i = 0; i < some.size(); i++) {
-                SubscriptionFilter filter = parse(some.get(i));
-                int kept = store.durable().count(filter);
+              List<FilterState> states = new ArrayList<>(pageFilters.size());
+              for (int i = 0; i < pageFilters.size(); i++) {
+                SubscriptionFilter filter = parse(pageFilters.get(i));
+                int stored = store.durable().count(filter);
                 int others = counts.get(i);
                 SharedGroup group = filter.group() == null ? null : tree.group(filter);
                 if (group != null) {
                   others = group.transientMembers();
                 }
-                states.add(new FilterState(some.get(i), kept + others, kept));
+                states.add(new FilterState(pageFilters.get(i), stored + others, stored));
               }
               return new Page<>(states, next);
             });
@@ -292,33 +294,34 @@ public final class Subscriptions {
     }
   }
 
-  private List<String> firstFilters(Predicate<String> wanted, @Nullable String after, int most) {
+  private List<String> firstFilters(
+      Predicate<String> predicate, @Nullable String after, int limit) {
     var first = new TreeSet<String>();
     tree.forEach(
         (filter, leaf) -> {
           for (SharedGroup group : leaf.groups()) {
-            offer(first, group.filter.text(), wanted, after, most);
+            offer(first, group.filter.text(), predicate, after, limit);
           }
           if (leaf.isSubscribed()) {
-            offer(first, filter, wanted, after, most);
+            offer(first, filter, predicate, after, limit);
           }
         });
-    store.durable().forEachFilter((filter, count) -> offer(first, filter, wanted, after, most));
+    store.durable().forEachFilter((filter, count) -> offer(first, filter, predicate, after, limit));
     return List.copyOf(first);
   }
 
   private static void offer(
       NavigableSet<String> first,
       String filter,
-      Predicate<String> wanted,
+      Predicate<String> predicate,
       @Nullable String after,
-      int most) {
-    String last = first.size() < most ? null : first.last();
+      int limit) {
+    String last = first.size() < limit ? null : first.last();
     if ((after == null || filter.compareTo(after) > 0)
         && (last == null || filter.compareTo(last) < 0)
-        && wanted.test(filter)
+        && predicate.test(filter)
         && first.add(filter)
-        && first.size() > most) {
+        && first.size() > limit) {
       var unused = first.pollLast();
     }
   }
@@ -349,9 +352,10 @@ public final class Subscriptions {
     Map<String, List<StoredSubscription>> found = new LinkedHashMap<>();
     CompletableFuture<Map<String, List<StoredSubscription>>> all =
         CompletableFuture.completedFuture(found);
-    for (Distributor one : distributors) {
+    for (Distributor distributor : distributors) {
       CompletableFuture<Map<String, List<StoredSubscription>>> ofLoop =
-          CompletableFuture.supplyAsync(() -> one.matching(route), one.loop().eventLoop());
+          CompletableFuture.supplyAsync(
+              () -> distributor.matching(route), distributor.loop().eventLoop());
       all =
           all.thenCombine(
               ofLoop,
@@ -380,9 +384,11 @@ public final class Subscriptions {
               sessions.entrySet().stream()
                   .limit(Recipients.SESSIONS_MAX)
                   .map(
-                      one ->
+                      entry ->
                           new Recipients.Recipient(
-                              one.getKey(), one.getValue(), connected.containsKey(one.getKey())))
+                              entry.getKey(),
+                              entry.getValue(),
+                              connected.containsKey(entry.getKey())))
                   .toList();
           return new Recipients(
               first,
@@ -402,12 +408,13 @@ public final class Subscriptions {
     return those(clientIds, outbound -> outbound.flow().isStalled());
   }
 
-  private CompletableFuture<Set<String>> those(List<String> clientIds, Predicate<Outbound> wanted) {
+  private CompletableFuture<Set<String>> those(
+      List<String> clientIds, Predicate<Outbound> condition) {
     return adminExecutor
-        .querySessions(clientIds, session -> wanted.test(session.outbound()))
+        .querySessions(clientIds, session -> condition.test(session.outbound()))
         .thenApply(
             answers -> {
-              answers.values().removeIf(holds -> !holds);
+              answers.values().removeIf(matched -> !matched);
               return answers.keySet();
             });
   }

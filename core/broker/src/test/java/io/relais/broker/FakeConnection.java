@@ -131,17 +131,17 @@ public final class FakeConnection implements ConnectionControl {
   public void endIfHandled() {}
 
   @Override
-  public void disconnect(ReasonCode reason, String why) {
+  public void disconnect(ReasonCode reason, String explanation) {
     endedWith = reason;
   }
 
   @Override
-  public void closeRefused(ReasonCode reason, String why) {
+  public void closeRefused(ReasonCode reason, String explanation) {
     endedWith = reason;
   }
 
   @Override
-  public void closeUndecided(String why) {
+  public void closeUndecided(String explanation) {
     endedWith = ReasonCode.SERVER_BUSY;
   }
 }

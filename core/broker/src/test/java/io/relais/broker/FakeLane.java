@@ -130,12 +130,12 @@ public final class FakeLane implements Lane {
   }
 
   @Override
-  public <T> void look(Function<KeptState, T> question, Consumer<T> answer) {
+  public <T> void look(Function<KeptState, T> query, Consumer<T> answer) {
     looks++; // like a store whose disk hangs, it never answers
   }
 
   @Override
-  public <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer) {
+  public <T> void lookNow(Function<KeptState, T> query, Consumer<T> answer) {
     throw new UnsupportedOperationException();
   }
 }

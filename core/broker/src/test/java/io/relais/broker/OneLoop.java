@@ -306,7 +306,7 @@ public final class OneLoop implements AutoCloseable {
     /// Like [#received], for a client that gets nothing but messages.
     public List<String> payloads() throws MalformedPacket {
       return received().stream()
-          .map(one -> new String(((Packet.Publish) one).payload(), UTF_8))
+          .map(packet -> new String(((Packet.Publish) packet).payload(), UTF_8))
           .toList();
     }
   }

@@ -54,12 +54,12 @@ public final class ClusterControl {
   public static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
 
-    Refused(String why) {
-      super(why);
+    Refused(String reason) {
+      super(reason);
     }
 
-    Refused(String why, Throwable cause) {
-      super(why, cause);
+    Refused(String reason, Throwable cause) {
+      super(reason, cause);
     }
   }
 
@@ -155,8 +155,8 @@ public final class ClusterControl {
 
   /// Where clients reach this node. Empty: unknown.
   public String clientAddress() {
-    Service own = service;
-    return own == null ? "" : own.address.get();
+    Service currentService = service;
+    return currentService == null ? "" : currentService.address.get();
   }
 
   // ---- adding
@@ -285,23 +285,27 @@ public final class ClusterControl {
   }
 
   private void requireMajorityWithout(String member, Map<String, Presence> present) throws Refused {
-    Set<String> left = new TreeSet<>(log.status().voters());
-    left.remove(member);
-    if (left.isEmpty()) {
+    Set<String> remainingVoters = new TreeSet<>(log.status().voters());
+    remainingVoters.remove(member);
+    if (remainingVoters.isEmpty()) {
       throw new Refused("The node '" + member + "' is the last voting member that has the data");
     }
     if (log.external() != null) {
-      if (!left.contains(node) && left.stream().noneMatch(one -> hasData(present.get(one)))) {
-        throw new Refused("No other node with the data is running. First start one of " + left);
+      if (!remainingVoters.contains(node)
+          && remainingVoters.stream().noneMatch(voter -> hasData(present.get(voter)))) {
+        throw new Refused(
+            "No other node with the data is running. First start one of " + remainingVoters);
       }
       return;
     }
-    List<String> away =
-        left.stream().filter(one -> !one.equals(node) && !hasData(present.get(one))).toList();
-    if (2 * away.size() >= left.size()) {
+    List<String> unavailable =
+        remainingVoters.stream()
+            .filter(voter -> !voter.equals(node) && !hasData(present.get(voter)))
+            .toList();
+    if (2 * unavailable.size() >= remainingVoters.size()) {
       throw new Refused(
           "Without '%s', the cluster would have no majority. First start or remove %s"
-              .formatted(member, String.join(", ", away)));
+              .formatted(member, String.join(", ", unavailable)));
     }
   }
 
@@ -342,7 +346,7 @@ public final class ClusterControl {
 
   private List<String> joinedWithout(String member) {
     List<String> others = new ArrayList<>(joined());
-    others.removeIf(one -> one.equals(member) || !isMember(one));
+    others.removeIf(name -> name.equals(member) || !isMember(name));
     return others;
   }
 
@@ -354,18 +358,18 @@ public final class ClusterControl {
   }
 
   private void store(Roster next) throws Refused {
-    var answer = new CompletableFuture<Outcome>();
+    var result = new CompletableFuture<Outcome>();
     Lane lane = requests.lane(Runnable::run);
-    lane.submit(members.change(next), answer::complete);
+    lane.submit(members.change(next), result::complete);
     lane.flush();
-    if (!await(STORE_MAX, answer::isDone)) {
+    if (!await(STORE_MAX, result::isDone)) {
       throw new Refused(
           "No majority has confirmed the change yet. Check `relais ctl cluster status`");
     }
-    if (answer.join() instanceof Outcome.Refused refused) {
+    if (result.join() instanceof Outcome.Refused refused) {
       throw new Refused("The change cannot be stored: " + refused.why());
     }
-    if (answer.join().equals(new Outcome.Found(true))) {
+    if (result.join().equals(new Outcome.Found(true))) {
       throw new Refused("The members have changed in the meantime. Try again");
     }
   }
@@ -404,17 +408,17 @@ public final class ClusterControl {
   public List<String> olderNodes() {
     Map<String, Presence> present = peers.present();
     return members.roster().names().stream()
-        .filter(one -> !one.equals(node))
-        .filter(one -> !present.containsKey(one) || present.get(one).requests() == 0)
+        .filter(name -> !name.equals(node))
+        .filter(name -> !present.containsKey(name) || present.get(name).requests() == 0)
         .toList();
   }
 
   private List<String> notUpgraded(Roster roster, Map<String, Presence> present) {
     return roster.names().stream()
-        .filter(one -> !one.equals(node))
+        .filter(name -> !name.equals(node))
         .filter(
-            one -> {
-              Presence other = present.get(one);
+            name -> {
+              Presence other = present.get(name);
               return other == null || other.newestFormat() < ClusterFormats.OWN.newest();
             })
         .toList();
@@ -431,29 +435,29 @@ public final class ClusterControl {
     if (leader.equals(to)) {
       return leader;
     }
-    List<String> fit = successors(leader, peers.presentNow());
-    if (to == null ? fit.isEmpty() : !fit.contains(to)) {
+    List<String> candidates = successors(leader, peers.presentNow());
+    if (to == null ? candidates.isEmpty() : !candidates.contains(to)) {
       throw new Refused(
           to == null
               ? "No other node is ready to lead"
               : "The node '%s' cannot lead, because it %s"
                   .formatted(to, members.roster().votes(to) ? "is not ready" : "does not vote"));
     }
-    String next = to == null ? fit.getFirst() : to;
+    String next = to == null ? candidates.getFirst() : to;
     ask(leader, Change.TRANSFER, next);
     await(ELECTION_MAX, () -> next.equals(log.leader()));
     return next;
   }
 
   private List<String> successors(String leader, Map<String, Presence> present) {
-    List<String> fit = new ArrayList<>();
+    List<String> candidates = new ArrayList<>();
     if (isServing()) {
-      fit.add(node);
+      candidates.add(node);
     }
-    serving(present).forEach(other -> fit.add(other.node()));
-    fit.remove(leader);
-    fit.retainAll(log.status().voters());
-    return fit;
+    serving(present).forEach(other -> candidates.add(other.node()));
+    candidates.remove(leader);
+    candidates.retainAll(log.status().voters());
+    return candidates;
   }
 
   private String leader() throws Refused {
@@ -518,17 +522,17 @@ public final class ClusterControl {
   /// Moves the leadership and the clients to other nodes.
   void handOver() {
     LOG.info("This node is draining: its clients are sent to the other nodes");
-    List<String> fit = successors(node, peers.present());
-    if (node.equals(log.leader()) && !fit.isEmpty()) {
+    List<String> candidates = successors(node, peers.present());
+    if (node.equals(log.leader()) && !candidates.isEmpty()) {
       try {
-        log.transferLeadership(fit.getFirst());
+        log.transferLeadership(candidates.getFirst());
       } catch (LogException e) {
         LOG.warn("This node could not hand over the leadership: {}", e.getMessage());
       }
     }
-    Service own = service;
-    if (own != null) {
-      own.sendAway.run();
+    Service currentService = service;
+    if (currentService != null) {
+      currentService.sendAway.run();
     }
   }
 
@@ -598,10 +602,10 @@ public final class ClusterControl {
   }
 
   /// @return whether the condition came true in time
-  private boolean await(Duration most, BooleanSupplier condition) {
+  private boolean await(Duration timeout, BooleanSupplier condition) {
     long start = clock.nanos();
     while (!condition.getAsBoolean()) {
-      if (clock.nanos() - start > most.toNanos() || Thread.currentThread().isInterrupted()) {
+      if (clock.nanos() - start > timeout.toNanos() || Thread.currentThread().isInterrupted()) {
         return false;
       }
       pause.accept(CHECK_INTERVAL_NANOS);

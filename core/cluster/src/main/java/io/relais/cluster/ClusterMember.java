@@ -148,12 +148,13 @@ final class ClusterMember {
     if (members.membership() == null) {
       return;
     }
-    Presence own = duties.presence();
-    var cluster = Majority.of(own, peers.present().values());
+    Presence localPresence = duties.presence();
+    var cluster = Majority.of(localPresence, peers.present().values());
     Open running = open;
     ReplicatedLog openLog = log;
-    Set<String> voters = openLog == null ? own.roster().voters() : Majority.voters(openLog);
-    problems.update(own, cluster.nodes(), peers.claims().clones());
+    Set<String> voters =
+        openLog == null ? localPresence.roster().voters() : Majority.voters(openLog);
+    problems.update(localPresence, cluster.nodes(), peers.claims().clones());
     String unreadable = openLog == null ? null : openLog.takeReadFailure();
     if (unreadable != null) { // the next start inspects the log, and decides whether it is corrupt
       health.onDamage(StoreException.readError(unreadable, null));
@@ -162,15 +163,15 @@ final class ClusterMember {
     // At its other steps, the start opens a closed log again.
     boolean needsLog = started() != null || startup.currentStep() == Startup.Step.WITNESS;
     monitor.onLog(needsLog && openLog != null ? openLog.closeReason() : null);
-    monitor.step(own, cluster, voters, peers.claims().original(), damage);
+    monitor.step(localPresence, cluster, voters, peers.claims().original(), damage);
     if (settings.log() == null) {
-      isSpared = cluster.hasRoomWithout(own.node(), voters);
+      isSpared = cluster.hasRoomWithout(localPresence.node(), voters);
       String leader = openLog == null ? null : openLog.leader();
       long newest =
           leader == null
               ? Presence.UNKNOWN
               : Math.max(0, Majority.newestApplied(peers.present(), voters, leader));
-      stepAside.step(isDiskFull(), isSpared, own.applied(), newest);
+      stepAside.step(isDiskFull(), isSpared, localPresence.applied(), newest);
       storeTerms();
     }
     if (running != null) {
@@ -204,8 +205,8 @@ final class ClusterMember {
   }
 
   private boolean hasLeader() {
-    ReplicatedLog own = log;
-    return own != null && own.leader() != null;
+    ReplicatedLog openLog = log;
+    return openLog != null && openLog.leader() != null;
   }
 
   /// Closes the log and the data of a start that has not finished.
@@ -245,8 +246,8 @@ final class ClusterMember {
     return requireNonNull(verdict.get());
   }
 
-  private boolean hasDamagedData(@Nullable Membership own) {
-    return verdict().needsCopy() || own != null && own.phase() == Phase.DIFFERING;
+  private boolean hasDamagedData(@Nullable Membership membership) {
+    return verdict().needsCopy() || membership != null && membership.phase() == Phase.DIFFERING;
   }
 
   /// A node without a log does not know the leader, so it tries all nodes.
@@ -276,9 +277,9 @@ final class ClusterMember {
     return refusal.isEmpty();
   }
 
-  private Standing standing(@Nullable Membership own) {
-    if (own != null) {
-      boolean isEmpty = own.phase() == Phase.JOINING || hasDamagedData(own);
+  private Standing standing(@Nullable Membership membership) {
+    if (membership != null) {
+      boolean isEmpty = membership.phase() == Phase.JOINING || hasDamagedData(membership);
       return isEmpty ? Standing.EMPTY : Standing.MEMBER;
     }
     return machine.hasTables() && !isRepairing ? Standing.ALONE : Standing.EMPTY;
@@ -330,8 +331,8 @@ final class ClusterMember {
     }
 
     @Override
-    public void requireNoOtherCluster(Membership own) throws IOException {
-      search.requireNoOtherCluster(own);
+    public void requireNoOtherCluster(Membership membership) throws IOException {
+      search.requireNoOtherCluster(membership);
     }
 
     @Override
@@ -343,14 +344,14 @@ final class ClusterMember {
     }
 
     @Override
-    public void openData(Membership own) throws IOException, InterruptedException {
-      EntryApplier opened = machine.openData(own);
+    public void openData(Membership membership) throws IOException, InterruptedException {
+      EntryApplier opened = machine.openData(membership);
       entries = opened;
       members.learn(opened.own.state.documents());
     }
 
     @Override
-    public ReplicatedLog openLog(Membership own) {
+    public ReplicatedLog openLog(Membership membership) {
       EntryApplier data = requireNonNull(entries);
       var requests = new Requests();
       var keeper =
@@ -366,7 +367,7 @@ final class ClusterMember {
               settings.node(),
               data,
               requests,
-              replica -> open(own, replica),
+              replica -> open(membership, replica),
               keeper,
               peers,
               members,
@@ -390,13 +391,13 @@ final class ClusterMember {
     }
 
     @Override
-    public ReplicatedLog openLogAsWitness(Membership own) throws IOException {
+    public ReplicatedLog openLogAsWitness(Membership membership) throws IOException {
       machine.useDownloadedCheckpoint();
-      return open(own, new Witness(machine.checkpoints().newest()));
+      return open(membership, new Witness(machine.checkpoints().newest()));
     }
 
-    private ReplicatedLog open(Membership own, ReplicatedLog.Replica replica) {
-      ReplicatedLog opened = machine.openLog(own, replica);
+    private ReplicatedLog open(Membership membership, ReplicatedLog.Replica replica) {
+      ReplicatedLog opened = machine.openLog(membership, replica);
       log = opened;
       return opened;
     }
@@ -422,9 +423,9 @@ final class ClusterMember {
     }
 
     @Override
-    public void onReady(Membership own) throws IOException {
+    public void onReady(Membership membership) throws IOException {
       if (isRepairing) {
-        machine.deleteDataSetAside(own.cluster());
+        machine.deleteDataSetAside(membership.cluster());
         LOG.info("This node is repaired: it has a verified copy of the other nodes' data");
         repairedNanos = clock.nanos();
         isRepairing = false;
@@ -452,16 +453,16 @@ final class ClusterMember {
   private final class Duties implements Peers.Duties, ClusterControl.Self {
     @Override
     public Presence presence() {
-      Membership own = members.membership();
+      Membership membership = members.membership();
       Open running = open;
       EntryApplier data = entries;
       return new Presence(
           settings.node(),
-          standing(own),
-          own == null ? "" : own.cluster().toString(),
+          standing(membership),
+          membership == null ? "" : membership.cluster().toString(),
           hasLeader(),
           needsRefusals(),
-          own == null ? settings.configured() : own.roster(),
+          membership == null ? settings.configured() : membership.roster(),
           running != null && running.control.isServing(),
           running == null ? "" : running.control.clientAddress(),
           0,
@@ -470,16 +471,16 @@ final class ClusterMember {
           data == null ? Presence.UNKNOWN : data.last().index(),
           Peers.REQUESTS,
           running == null ? null : running.control.limits().wanted(),
-          health(own, data));
+          health(membership, data));
     }
 
     /// An external log can lose entries, so its milestones prove nothing.
-    private Health health(@Nullable Membership own, @Nullable EntryApplier data) {
+    private Health health(@Nullable Membership membership, @Nullable EntryApplier data) {
       ReplicatedLog openLog = log;
       Open running = open;
       return new Health(
           process,
-          isRepairing || health.damage() != null || hasDamagedData(own),
+          isRepairing || health.damage() != null || hasDamagedData(membership),
           wasRepaired(),
           stepAside.isAside(),
           openLog == null ? 0 : Math.clamp(openLog.diskWait().toMillis(), 0, Integer.MAX_VALUE),
@@ -502,7 +503,7 @@ final class ClusterMember {
     @Override
     public boolean onEntry(byte[] entry) {
       LogEntry.read(entry);
-      return log instanceof Consensus.Log own && own.append(entry);
+      return log instanceof Consensus.Log consensusLog && consensusLog.append(entry);
     }
 
     @Override
@@ -520,22 +521,22 @@ final class ClusterMember {
 
     @Override
     public void onMoved(String member) {
-      if (log instanceof Consensus.Log own) {
-        own.reconnect(member);
+      if (log instanceof Consensus.Log consensusLog) {
+        consensusLog.reconnect(member);
       }
     }
 
     @Override
     public void onBack(String member) {
-      if (log instanceof Consensus.Log own) {
-        own.onBack(member);
+      if (log instanceof Consensus.Log consensusLog) {
+        consensusLog.onBack(member);
       }
     }
 
     @Override
     public void onUnreachable(String member) {
-      if (log instanceof Consensus.Log own) {
-        own.onUnreachable(member);
+      if (log instanceof Consensus.Log consensusLog) {
+        consensusLog.onUnreachable(member);
       }
     }
   }

@@ -85,11 +85,11 @@ public final class ClusterNode {
     this.failed = failed;
     this.verdict = verdict;
     var storage = new MembershipFiles(settings.data());
-    Membership own = verdict.membership();
-    this.members = new KnownMembers(settings, own, storage, failed);
+    Membership membership = verdict.membership();
+    this.members = new KnownMembers(settings, membership, storage, failed);
     requireUsable(verdict);
-    if (own != null) {
-      storage.write(own); // replaces a missing or corrupt file
+    if (membership != null) {
+      storage.write(membership); // replaces a missing or corrupt file
     }
     this.data = new NodeFiles(settings.data(), engines);
     data.follow(verdict);
@@ -270,13 +270,13 @@ public final class ClusterNode {
     }
 
     @Override
-    public EntryApplier openData(Membership own) throws IOException, InterruptedException {
+    public EntryApplier openData(Membership membership) throws IOException, InterruptedException {
       ExternalStart external = connections().external;
       if (external != null && !hasFoundCheckpoint) {
-        external.findCheckpoint(own.cluster());
+        external.findCheckpoint(membership.cluster());
         hasFoundCheckpoint = true;
       }
-      EntryApplier entries = data.open(own, clock);
+      EntryApplier entries = data.open(membership, clock);
       entries.milestones.add(hints.readTerms());
       return entries;
     }
@@ -297,21 +297,23 @@ public final class ClusterNode {
     }
 
     @Override
-    public ReplicatedLog openLog(Membership own, ReplicatedLog.Replica replica) {
+    public ReplicatedLog openLog(Membership membership, ReplicatedLog.Replica replica) {
       Connections open = connections();
       if (open.external != null) {
-        return open.external.open(own.cluster(), members, replica, failed);
+        return open.external.open(membership.cluster(), members, replica, failed);
       }
       return consensus.open(
           new Consensus.Settings(
-              own.cluster(),
+              membership.cluster(),
               settings.node(),
               data.logFolder,
               ClusterSettings.logAddress(settings.bind()),
               () -> ClusterSettings.logAddresses(open.addresses.all()),
               member -> members.roster().votes(member),
               settings.tls(),
-              own.phase() == Membership.Phase.CREATING ? List.of(settings.node()) : List.of(),
+              membership.phase() == Membership.Phase.CREATING
+                  ? List.of(settings.node())
+                  : List.of(),
               settings.electionTimeout(),
               open.peers::sendEntry,
               open.peers.logLinks()),

@@ -106,11 +106,11 @@ public interface Lane {
 
   /// Runs a function on the applier's thread. It sees everything that any lane has flushed before.
   /// It must be quick, because the applier waits for it.
-  <T> void look(Function<KeptState, T> question, Consumer<T> answer);
+  <T> void look(Function<KeptState, T> query, Consumer<T> onResult);
 
   /// Like [#look], but in a cluster it does not wait for commands that are on their way. So it also
   /// works without a majority.
-  <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer);
+  <T> void lookNow(Function<KeptState, T> query, Consumer<T> onResult);
 
   void flush();
 

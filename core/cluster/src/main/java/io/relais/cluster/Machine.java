@@ -42,7 +42,7 @@ interface Machine {
   void deleteDataSetAside(UUID cluster) throws IOException;
 
   /// Opens the state, as far as this node has it without the others.
-  EntryApplier openData(Membership own) throws IOException, InterruptedException;
+  EntryApplier openData(Membership membership) throws IOException, InterruptedException;
 
   /// See `NodeFiles.useDownloaded`. [#openData] includes this step.
   void useDownloadedCheckpoint() throws IOException;
@@ -52,7 +52,7 @@ interface Machine {
 
   CheckpointStorage checkpoints();
 
-  ReplicatedLog openLog(Membership own, ReplicatedLog.Replica replica);
+  ReplicatedLog openLog(Membership membership, ReplicatedLog.Replica replica);
 
   /// Runs tasks that may block, one after another.
   ExecutorService newThread(String name);

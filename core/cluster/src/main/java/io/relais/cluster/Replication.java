@@ -21,11 +21,11 @@ public final class Replication {
     entries.incrementAndGet();
   }
 
-  public void onLeader(String now) {
-    if (leader != null && !leader.equals(now)) {
+  public void onLeader(String newLeader) {
+    if (leader != null && !leader.equals(newLeader)) {
       leaderChanges.incrementAndGet();
     }
-    leader = now;
+    leader = newLeader;
   }
 
   /// The times from sending an entry to applying it.

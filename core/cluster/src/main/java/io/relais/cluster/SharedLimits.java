@@ -66,13 +66,14 @@ final class SharedLimits {
   /// Called before this node has clients. If the others start too, it waits for what they want.
   ///
   /// @return the limits that should hold now
-  StoreLimits begin(StoreLimits own) {
-    want(own);
-    StoreLimits first = state.hasLimits() ? state.limits() : own;
+  StoreLimits begin(StoreLimits localLimits) {
+    want(localLimits);
+    StoreLimits first = state.hasLimits() ? state.limits() : localLimits;
     long start = clock.nanos();
-    while (!first.equals(own) && isComplete(peers.present())) {
+    while (!first.equals(localLimits) && isComplete(peers.present())) {
       Map<String, Presence> others = peers.presentNow();
-      if (others.values().stream().noneMatch(one -> one.requests() > 0 && one.limits() == null)
+      if (others.values().stream()
+              .noneMatch(presence -> presence.requests() > 0 && presence.limits() == null)
           || clock.nanos() - start > START_MAX.toNanos()) {
         first = agreed(others);
         break;
@@ -89,16 +90,16 @@ final class SharedLimits {
 
   private StoreLimits agreed(Map<String, Presence> others) {
     List<StoreLimits> all = new ArrayList<>();
-    StoreLimits own = wanted;
+    StoreLimits localLimits = wanted;
     for (Presence other : others.values()) {
       if (other.limits() != null) {
         all.add(other.limits());
       }
     }
-    if (own == null || all.size() < others.size() || !isComplete(others)) {
+    if (localLimits == null || all.size() < others.size() || !isComplete(others)) {
       return state.limits();
     }
-    all.add(own);
+    all.add(localLimits);
     return state.limits().withAgreed(all);
   }
 

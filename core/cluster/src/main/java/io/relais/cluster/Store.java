@@ -79,7 +79,7 @@ public final class Store implements AutoCloseable {
 
   Store(
       String node,
-      NodeState own,
+      NodeState local,
       Requests requests,
       Order order,
       Bus bus,
@@ -89,21 +89,21 @@ public final class Store implements AutoCloseable {
       Consumer<Throwable> failed) {
     this.peers = peers;
     this.health = health;
-    this.scrubber = new Scrubber(own.tables, health, own.clock);
+    this.scrubber = new Scrubber(local.tables, health, local.clock);
     this.node = node;
     this.bus = bus;
     this.control = control;
-    this.own = own;
+    this.own = local;
     this.order = order;
     this.requests = requests;
-    this.durable = own.tables.isDurable();
+    this.durable = local.tables.isDurable();
     this.calendar =
         new CalendarTime(
-            own.clock,
-            own::logTimeMillis,
-            () -> own.state.documents().all(Generation.COLLECTION),
+            local.clock,
+            local::logTimeMillis,
+            () -> local.state.documents().all(Generation.COLLECTION),
             order.isShared() ? node : null,
-            own.state.logTimeMillis() + 1);
+            local.state.logTimeMillis() + 1);
     this.applier =
         Thread.ofPlatform()
             .name("relais-applier")
@@ -129,13 +129,13 @@ public final class Store implements AutoCloseable {
   /// @throws StoreException if the tables cannot be read or written
   public static Store ofSingleNode(
       String node, Tables tables, long reserveBytes, Consumer<Throwable> failed) {
-    var own = new NodeState(tables, Clock.SYSTEM);
+    var local = new NodeState(tables, Clock.SYSTEM);
     var requests = new Requests();
     return new Store(
         node,
-        own,
+        local,
         requests,
-        new LocalOrder(node, own, requests, reserveBytes),
+        new LocalOrder(node, local, requests, reserveBytes),
         Bus.NONE,
         null,
         null,
@@ -153,12 +153,12 @@ public final class Store implements AutoCloseable {
   public static Store ofCluster(
       String node, Tables tables, ReplicatedLog.Source log, Consumer<Throwable> failed)
       throws InterruptedException {
-    var own = new NodeState(tables, Clock.SYSTEM);
+    var local = new NodeState(tables, Clock.SYSTEM);
     var requests = new Requests();
     var order =
         new ReplicatedOrder(
             node,
-            new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1),
+            new EntryApplier(local, ReplicatedLog.Position.NONE, null, -1),
             requests,
             log,
             null,
@@ -166,7 +166,8 @@ public final class Store implements AutoCloseable {
             null,
             0);
     order.join();
-    return new Store(node, own, requests, order, log.bus(), null, null, new StoreHealth(), failed);
+    return new Store(
+        node, local, requests, order, log.bus(), null, null, new StoreHealth(), failed);
   }
 
   /// Starts to apply commands.

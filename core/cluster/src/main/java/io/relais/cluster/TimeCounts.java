@@ -23,8 +23,8 @@ public final class TimeCounts {
 
   /// Called by the thread that writes.
   public void add(long nanos) {
-    int place = place(nanos / 1_000);
-    counts.setRelease(place, counts.getPlain(place) + 1);
+    int bucket = place(nanos / 1_000);
+    counts.setRelease(bucket, counts.getPlain(bucket) + 1);
     sumNanos.setRelease(sumNanos.getPlain() + nanos);
   }
 
@@ -65,18 +65,18 @@ public final class TimeCounts {
     if (all == 0) {
       return 0;
     }
-    long wanted = Math.ceilDiv(all * percent, 100);
-    int place = 0;
-    for (long seen = counts[0]; seen < wanted; seen += counts[place]) {
-      place++;
+    long rank = Math.ceilDiv(all * percent, 100);
+    int bucket = 0;
+    for (long seen = counts[0]; seen < rank; seen += counts[bucket]) {
+      bucket++;
     }
-    return atMostMicros(place) / 1_000.0;
+    return atMostMicros(bucket) / 1_000.0;
   }
 
-  private static long atMostMicros(int place) {
-    if (place < PARTS) {
-      return place + 1L;
+  private static long atMostMicros(int bucket) {
+    if (bucket < PARTS) {
+      return bucket + 1L;
     }
-    return (PARTS + place % PARTS + 1L) << place / PARTS - 1;
+    return (PARTS + bucket % PARTS + 1L) << bucket / PARTS - 1;
   }
 }

@@ -218,9 +218,9 @@ class StoreTest {
     while (published < 12) {
       String note = effects.notes.poll(10, TimeUnit.SECONDS);
       assertThat(note).as("after %d messages", published).isNotNull();
-      boolean isOne = note.startsWith("published d");
-      published += isOne ? 1 : 0;
-      inBatch = isOne ? inBatch + 1 : 0;
+      boolean isPublished = note.startsWith("published d");
+      published += isPublished ? 1 : 0;
+      inBatch = isPublished ? inBatch + 1 : 0;
       assertThat(inBatch).isLessThanOrEqualTo(4);
     }
   }
@@ -313,17 +313,17 @@ class StoreTest {
     before.commit(System.currentTimeMillis());
     List<Object> found = new ArrayList<>();
 
-    try (var anew = Store.ofSingleNode("new", tables, 0, error -> {})) {
-      anew.start(StoreLimits.defaults(), new Noted());
-      Lane asking = anew.lane(loop.tasks::add);
-      asking.submit(new Command.TakeExclusive("other", "new", 1, "store"), found::add);
-      asking.look(
+    try (var renamed = Store.ofSingleNode("new", tables, 0, error -> {})) {
+      renamed.start(StoreLimits.defaults(), new Noted());
+      Lane renamedLane = renamed.lane(loop.tasks::add);
+      renamedLane.submit(new Command.TakeExclusive("other", "new", 1, "store"), found::add);
+      renamedLane.look(
           state -> {
             KeptSession session = state.keptSession("c");
             return session != null && session.owner() == null && session.endsAtMillis() > 0;
           },
           found::add);
-      asking.flush();
+      renamedLane.flush();
       loop.runOne();
     }
 

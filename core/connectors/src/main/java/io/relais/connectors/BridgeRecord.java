@@ -52,9 +52,9 @@ public record BridgeRecord(String clientId, List<String> filters) {
     return await(broker.clients().keptSessions(List.of(id))).get(id);
   }
 
-  static <T> T await(Future<T> answer) throws IOException, InterruptedException {
+  static <T> T await(Future<T> future) throws IOException, InterruptedException {
     try {
-      return answer.get(10, TimeUnit.SECONDS);
+      return future.get(10, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("This node's store is not responding", e);
     }

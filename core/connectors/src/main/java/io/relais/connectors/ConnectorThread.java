@@ -177,24 +177,24 @@ public final class ConnectorThread {
   }
 
   /// A message will never arrive.
-  public void onRejected(String topic, byte[] payload, String why) {
-    failures.onRefused(topic, payload, Remote.oneLine(why));
-    count(1, why);
+  public void onRejected(String topic, byte[] payload, String reason) {
+    failures.onRefused(topic, payload, Remote.oneLine(reason));
+    count(1, reason);
   }
 
   /// For a message whose content is unknown.
-  public void onRejected(String why) {
-    onLost(1, why);
+  public void onRejected(String reason) {
+    onLost(1, reason);
   }
 
   /// The same for messages that Relais could not read.
-  public void onLost(long messages, String why) {
-    failures.onLost(Remote.oneLine(why));
-    count(messages, why);
+  public void onLost(long messages, String reason) {
+    failures.onLost(Remote.oneLine(reason));
+    count(messages, reason);
   }
 
-  public void onSkipped(String topic, byte[] payload, String why) {
-    failures.onSkipped(topic, payload, why);
+  public void onSkipped(String topic, byte[] payload, String reason) {
+    failures.onSkipped(topic, payload, reason);
     rejected.incrementAndGet();
   }
 
@@ -202,9 +202,9 @@ public final class ConnectorThread {
     return failures;
   }
 
-  private void count(long messages, String why) {
+  private void count(long messages, String reason) {
     rejected.addAndGet(messages);
-    LastError now = new LastError(Remote.oneLine(why), clock.instant());
+    LastError now = new LastError(Remote.oneLine(reason), clock.instant());
     if (rejectionLog.tryStart()) {
       LOG.warn("The {} rejected a message: {}", id, now.message());
     }
@@ -212,12 +212,12 @@ public final class ConnectorThread {
     lastError = now;
   }
 
-  /// @param why messages wait although there is a connection; null: they flow again
-  public synchronized void onDelay(@Nullable String why) {
-    delays.see(why);
-    delay = why;
-    if (why != null) {
-      lastError = new LastError(why, clock.instant());
+  /// @param reason messages wait although there is a connection; null: they flow again
+  public synchronized void onDelay(@Nullable String reason) {
+    delays.see(reason);
+    delay = reason;
+    if (reason != null) {
+      lastError = new LastError(reason, clock.instant());
     }
   }
 

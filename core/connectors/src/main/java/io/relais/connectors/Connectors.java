@@ -37,37 +37,37 @@ public final class Connectors implements AutoCloseable {
   }
 
   /// Those that have not changed continue undisturbed.
-  public synchronized void change(Map<Connector.Id, Connector> wanted, int payloadBytesMax) {
+  public synchronized void change(Map<Connector.Id, Connector> desired, int payloadBytesMax) {
     if (closed) {
       return;
     }
     Set<Connector.Id> before = Set.copyOf(running.keySet());
     List<ConnectorThread> ending = new ArrayList<>();
     running.forEach(
-        (id, one) -> {
-          if (!one.runs(wanted.get(id), payloadBytesMax)) {
-            ending.add(one);
+        (id, existing) -> {
+          if (!existing.runs(desired.get(id), payloadBytesMax)) {
+            ending.add(existing);
           }
         });
     try {
       stop(ending);
-      for (var one : wanted.entrySet()) {
-        if (!running.containsKey(one.getKey())) {
+      for (var entry : desired.entrySet()) {
+        if (!running.containsKey(entry.getKey())) {
           var thread =
-              new ConnectorThread(one.getKey(), one.getValue(), broker, payloadBytesMax, clock);
-          running.put(one.getKey(), thread);
+              new ConnectorThread(entry.getKey(), entry.getValue(), broker, payloadBytesMax, clock);
+          running.put(entry.getKey(), thread);
           thread.start();
         }
       }
       for (String name :
           broker.administration().store().documents().all(BridgeRecord.COLLECTION).keySet()) {
         var id = new Connector.Id(Connector.Kind.BRIDGE, name);
-        if (!wanted.containsKey(id)) {
+        if (!desired.containsKey(id)) {
           removeBridge(name, before.contains(id));
         }
       }
       for (Connector.Id id : before) {
-        if (id.kind() == Connector.Kind.SOURCE && !wanted.containsKey(id)) {
+        if (id.kind() == Connector.Kind.SOURCE && !desired.containsKey(id)) {
           SourcePosition.remove(id.name(), broker.administration());
         }
       }
@@ -107,15 +107,15 @@ public final class Connectors implements AutoCloseable {
   private void stop(List<ConnectorThread> ending) throws InterruptedException {
     ending.forEach(ConnectorThread::stop);
     running.values().removeAll(ending);
-    for (ConnectorThread one : ending) {
-      one.awaitEnd();
+    for (ConnectorThread thread : ending) {
+      thread.awaitEnd();
     }
   }
 
   /// @return null if there is no such connector
   public @Nullable Failures failures(Connector.Id id) {
-    ConnectorThread one = running.get(id);
-    return one == null ? null : one.failures();
+    ConnectorThread thread = running.get(id);
+    return thread == null ? null : thread.failures();
   }
 
   /// By kind and name.

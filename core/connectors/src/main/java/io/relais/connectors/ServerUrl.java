@@ -50,18 +50,19 @@ public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, S
     }
     boolean isTls = !url.group(1).equals(scheme);
     List<Address> addresses = new ArrayList<>();
-    for (String one : url.group(2).split(",", -1)) {
-      Matcher address = ADDRESS.matcher(one.strip());
+    for (String hostAndPort : url.group(2).split(",", -1)) {
+      Matcher address = ADDRESS.matcher(hostAndPort.strip());
       if (!address.matches()) {
         throw new IllegalArgumentException(expected);
       }
-      int usual = isTls ? tlsPort : port;
-      int given = address.group(2) == null ? usual : Integer.parseInt(address.group(2));
-      if (given < 1 || given > 65_535) {
+      int defaultPort = isTls ? tlsPort : port;
+      int effectivePort =
+          address.group(2) == null ? defaultPort : Integer.parseInt(address.group(2));
+      if (effectivePort < 1 || effectivePort > 65_535) {
         throw new IllegalArgumentException(
-            "has the port %d; it must be 1 to 65535".formatted(given));
+            "has the port %d; it must be 1 to 65535".formatted(effectivePort));
       }
-      addresses.add(new Address(address.group(1), given));
+      addresses.add(new Address(address.group(1), effectivePort));
     }
     String path = Objects.requireNonNullElse(url.group(3), "");
     return new ServerUrl(
@@ -70,7 +71,7 @@ public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, S
 
   @Override
   public boolean isExposed() {
-    return !isTls && !addresses.stream().allMatch(one -> Loopback.isHost(one.host));
+    return !isTls && !addresses.stream().allMatch(address -> Loopback.isHost(address.host));
   }
 
   @Override

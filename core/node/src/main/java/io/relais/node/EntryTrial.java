@@ -33,13 +33,15 @@ public record EntryTrial(Node node) {
     return entry instanceof ListenerConfiguration listener ? listener(listener) : VALID;
   }
 
-  private String listener(ListenerConfiguration wanted) throws IOException {
+  private String listener(ListenerConfiguration candidate) throws IOException {
     Configuration now = node.configuration();
 
-    Listener.verify(Settings.listener(wanted, now, now.admin(), null));
+    Listener.verify(Settings.listener(candidate, now, now.admin(), null));
     String place =
-        wanted.transport() == Transport.UNIX ? socketFile(wanted.bind()) : port(wanted.hostPort());
-    return wanted.tls() == null ? place : place + ". The certificate and its key can be used";
+        candidate.transport() == Transport.UNIX
+            ? socketFile(candidate.bind())
+            : port(candidate.hostPort());
+    return candidate.tls() == null ? place : place + ". The certificate and its key can be used";
   }
 
   private static String socketFile(String bind) throws IOException {
@@ -52,22 +54,26 @@ public record EntryTrial(Node node) {
   }
 
   /// The socket never listens, so nobody can connect to it.
-  private String port(HostPort wanted) throws IOException {
-    ServingListener own =
+  private String port(HostPort address) throws IOException {
+    ServingListener currentListener =
         node.serving().stream()
             .filter(
-                one ->
-                    one.address() instanceof InetSocketAddress at && at.getPort() == wanted.port())
+                serving ->
+                    serving.address() instanceof InetSocketAddress at
+                        && at.getPort() == address.port())
             .findFirst()
             .orElse(null);
     try (var socket = new Socket()) {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(wanted.host(), own == null ? wanted.port() : 0));
+      socket.bind(
+          new InetSocketAddress(address.host(), currentListener == null ? address.port() : 0));
     } catch (IOException e) {
-      throw new IOException("The node cannot listen on " + wanted + ": " + e.getMessage(), e);
+      throw new IOException("The node cannot listen on " + address + ": " + e.getMessage(), e);
     }
-    return own == null
-        ? wanted + " is free"
-        : "It can replace " + own.listener().name() + ", which currently uses this port";
+    return currentListener == null
+        ? address + " is free"
+        : "It can replace "
+            + currentListener.listener().name()
+            + ", which currently uses this port";
   }
 }

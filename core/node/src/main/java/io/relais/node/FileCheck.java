@@ -62,17 +62,19 @@ public final class FileCheck {
   private void readAll(Configuration configuration) {
 
     for (int i = 0; i < configuration.listeners().size(); i++) {
-      ListenerConfiguration one = configuration.listeners().get(i);
-      if (!isWrittenAtStart(one.tls())) {
+      ListenerConfiguration listener = configuration.listeners().get(i);
+      if (!isWrittenAtStart(listener.tls())) {
         read(
             "listeners." + i + ".tls",
             () ->
                 Listener.verify(
-                    Settings.listener(one, configuration, configuration.admin(), null)));
+                    Settings.listener(listener, configuration, configuration.admin(), null)));
       }
-      Path own = one.passwordFile();
-      if (own != null) {
-        read("listeners." + i + ".password-file", () -> PasswordFile.check(own, warnings::add));
+      Path passwordFile = listener.passwordFile();
+      if (passwordFile != null) {
+        read(
+            "listeners." + i + ".password-file",
+            () -> PasswordFile.check(passwordFile, warnings::add));
       }
     }
     TlsConfiguration https = configuration.admin().tls();
@@ -126,19 +128,24 @@ public final class FileCheck {
           .authentication()
           .authenticators()
           .forEach(
-              (name, one) -> read("authentication." + name, () -> plugins.open(name, one).close()));
+              (name, settings) ->
+                  read("authentication." + name, () -> plugins.open(name, settings).close()));
       configuration
           .authorization()
           .authorizers()
           .forEach(
-              (name, one) ->
-                  read("authorization." + name, () -> plugins.openAuthorizers(Map.of(name, one))));
+              (name, settings) ->
+                  read(
+                      "authorization." + name,
+                      () -> plugins.openAuthorizers(Map.of(name, settings))));
       configuration
           .interceptors()
           .byName()
           .forEach(
-              (name, one) ->
-                  read("interceptors." + name, () -> plugins.openInterceptors(Map.of(name, one))));
+              (name, settings) ->
+                  read(
+                      "interceptors." + name,
+                      () -> plugins.openInterceptors(Map.of(name, settings))));
     }
   }
 
@@ -155,15 +162,16 @@ public final class FileCheck {
     } catch (IOException e) {
       Origin origin =
           loaded.settings().stream()
-              .filter(one -> one.key().equals(key) || one.key().startsWith(key + "."))
+              .filter(setting -> setting.key().equals(key) || setting.key().startsWith(key + "."))
               .map(Setting::origin)
-              .filter(one -> !(one instanceof Origin.Standard))
+              .filter(candidate -> !(candidate instanceof Origin.Standard))
               .findFirst()
               .orElseGet(Origin.Standard::new);
-      String why = String.valueOf(e.getMessage());
+      String reason = String.valueOf(e.getMessage());
       problems.add(
           new Problem(
-              origin, why.startsWith(key + " cannot ") ? why : key + " cannot be used: " + why));
+              origin,
+              reason.startsWith(key + " cannot ") ? reason : key + " cannot be used: " + reason));
     }
   }
 }

@@ -295,7 +295,7 @@ public final class Node implements FeatureHost, AutoCloseable {
       administration.documentChanges().start();
     }
     configuration.listeners().stream()
-        .filter(one -> !startup.sources().areConfigured(one.name()))
+        .filter(listener -> !startup.sources().areConfigured(listener.name()))
         .forEach(Node::warnIfClosed);
   }
 
@@ -536,7 +536,7 @@ public final class Node implements FeatureHost, AutoCloseable {
   @Override
   public List<Listener> describeListeners() {
     return serving().stream()
-        .map(one -> one.toApi(broker.administration().store().node()))
+        .map(listener -> listener.toApi(broker.administration().store().node()))
         .toList();
   }
 

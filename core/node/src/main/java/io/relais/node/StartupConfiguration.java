@@ -73,13 +73,13 @@ record StartupConfiguration(
   }
 
   private static boolean checksClientsOnlyWith(Stored stored, Loaded given) {
-    var own = given.configuration().authentication();
+    var local = given.configuration().authentication();
     return stored.values().keySet().stream()
         .anyMatch(
             key ->
                 key.startsWith("tenants.")
-                    || key.startsWith("authentication.jwt.") && own.jwt() == null
-                    || key.startsWith("authentication.http.") && own.http() == null);
+                    || key.startsWith("authentication.jwt.") && local.jwt() == null
+                    || key.startsWith("authentication.http.") && local.http() == null);
   }
 
   private static AuthenticationSources open(

@@ -37,44 +37,46 @@ final class Fields {
   }
 
   /// Checks that there are `length` bytes.
-  static int bytesEnd(byte[] a, int at, int end, int length, String what) throws MalformedPacket {
+  static int bytesEnd(byte[] a, int at, int end, int length, String fieldName)
+      throws MalformedPacket {
     if (length > end - at) {
       throw malformed(
-          "%s takes %d bytes, but the packet has only %d left".formatted(what, length, end - at));
+          "%s takes %d bytes, but the packet has only %d left"
+              .formatted(fieldName, length, end - at));
     }
     return at + length;
   }
 
   /// Checks a length of two bytes, followed by so many bytes.
-  static int binaryEnd(byte[] a, int at, int end, String what) throws MalformedPacket {
-    int start = bytesEnd(a, at, end, 2, what);
-    return bytesEnd(a, start, end, unsignedShort(a, at), what);
+  static int binaryEnd(byte[] a, int at, int end, String fieldName) throws MalformedPacket {
+    int start = bytesEnd(a, at, end, 2, fieldName);
+    return bytesEnd(a, start, end, unsignedShort(a, at), fieldName);
   }
 
-  static int stringEnd(byte[] a, int at, int end, String what) throws MalformedPacket {
-    int stop = binaryEnd(a, at, end, what);
-    checkUtf8(a, at + 2, stop, what);
+  static int stringEnd(byte[] a, int at, int end, String fieldName) throws MalformedPacket {
+    int stop = binaryEnd(a, at, end, fieldName);
+    checkUtf8(a, at + 2, stop, fieldName);
     return stop;
   }
 
-  static void checkUtf8(byte[] a, int start, int stop, String what) throws MalformedPacket {
+  static void checkUtf8(byte[] a, int start, int stop, String fieldName) throws MalformedPacket {
     int bad = Utf8.firstBadByte(a, start, stop);
     if (bad >= 0) { // [MQTT-1.5.4-1] [MQTT-1.5.4-2] [v3:MQTT-1.5.3-1] [v3:MQTT-1.5.3-2]
       throw malformed(
           "%s has 0x%02X at byte %d; it must be valid UTF-8 without U+0000"
-              .formatted(what, a[bad] & 0xFF, bad - start));
+              .formatted(fieldName, a[bad] & 0xFF, bad - start));
     }
   }
 
   /// Checks a topic name whose UTF-8 has been checked.
-  static void checkNoWildcard(byte[] a, int start, int stop, ReasonCode reason, String what)
+  static void checkNoWildcard(byte[] a, int start, int stop, ReasonCode reason, String fieldName)
       throws MalformedPacket {
     int wildcard = Utf8.firstWildcard(a, start, stop);
     if (wildcard >= 0) { // [MQTT-4.7.0-1] [v3:MQTT-4.7.1-1]
       throw new MalformedPacket(
           reason,
           "%s has the wildcard '%c' at byte %d; wildcards are only allowed in filters"
-              .formatted(what, (char) a[wildcard], wildcard - start));
+              .formatted(fieldName, (char) a[wildcard], wildcard - start));
     }
   }
 
@@ -107,11 +109,11 @@ final class Fields {
 
   /// Reads a Variable Byte Integer. It must have its shortest form, so [PacketEncoder#variableSize]
   /// knows its length.
-  static int variable(byte[] a, int at, int end, String what) throws MalformedPacket {
+  static int variable(byte[] a, int at, int end, String fieldName) throws MalformedPacket {
     int value = 0;
     for (int i = 0; i < 4; i++) {
       if (at + i >= end) {
-        throw malformed("%s is truncated after %d bytes".formatted(what, i));
+        throw malformed("%s is truncated after %d bytes".formatted(fieldName, i));
       }
       byte b = a[at + i];
       value |= (b & 0x7F) << (7 * i);
@@ -119,12 +121,12 @@ final class Fields {
         if (b == 0 && i > 0) { // [MQTT-1.5.5-1]
           throw malformed(
               "%s encodes %d in %d bytes; only the shortest form is allowed"
-                  .formatted(what, value, i + 1));
+                  .formatted(fieldName, value, i + 1));
         }
         return value;
       }
     }
-    throw malformed("%s is longer than 4 bytes".formatted(what));
+    throw malformed("%s is longer than 4 bytes".formatted(fieldName));
   }
 
   static ReasonCode reason(int code, PacketType in) throws MalformedPacket {
@@ -210,17 +212,17 @@ final class Fields {
   }
 
   private static int valueEnd(Property property, byte[] a, int at, int end) throws MalformedPacket {
-    String what = property.name();
+    String fieldName = property.name();
     return switch (property.kind()) {
       case BYTE -> {
-        int stop = bytesEnd(a, at, end, 1, what);
+        int stop = bytesEnd(a, at, end, 1, fieldName);
         if (a[at] != 0 && a[at] != 1) { // each byte property of the standard is a flag
-          throw protocolError("%s is %d; it must be 0 or 1".formatted(what, a[at] & 0xFF));
+          throw protocolError("%s is %d; it must be 0 or 1".formatted(fieldName, a[at] & 0xFF));
         }
         yield stop;
       }
       case TWO_BYTES -> {
-        int stop = bytesEnd(a, at, end, 2, what);
+        int stop = bytesEnd(a, at, end, 2, fieldName);
         if (unsignedShort(a, at) == 0) {
           if (property == Property.TOPIC_ALIAS) { // [MQTT-3.3.2-8]
             throw new MalformedPacket(
@@ -233,31 +235,31 @@ final class Fields {
         yield stop;
       }
       case FOUR_BYTES -> {
-        int stop = bytesEnd(a, at, end, 4, what);
+        int stop = bytesEnd(a, at, end, 4, fieldName);
         if (property == Property.MAXIMUM_PACKET_SIZE && unsignedInt(a, at) == 0) {
           throw protocolError("MAXIMUM_PACKET_SIZE is 0; it must be at least 1");
         }
         yield stop;
       }
       case VARIABLE -> {
-        int value = variable(a, at, end, what);
+        int value = variable(a, at, end, fieldName);
         if (value == 0) { // the only one of this kind is the subscription identifier
-          throw protocolError("%s is 0; it must be 1 to 268,435,455".formatted(what));
+          throw protocolError("%s is 0; it must be 1 to 268,435,455".formatted(fieldName));
         }
         yield at + PacketEncoder.variableSize(value);
       }
       case STRING -> {
-        int stop = stringEnd(a, at, end, what); // [MQTT-3.3.2-13] [MQTT-3.3.2-19]
+        int stop = stringEnd(a, at, end, fieldName); // [MQTT-3.3.2-13] [MQTT-3.3.2-19]
         if (property == Property.RESPONSE_TOPIC) {
           if (stop == at + 2) { // [MQTT-4.7.3-1]
             throw protocolError(
                 "RESPONSE_TOPIC is empty; a topic must have at least one character");
           }
-          checkNoWildcard(a, at + 2, stop, PROTOCOL_ERROR, what); // [MQTT-3.3.2-14]
+          checkNoWildcard(a, at + 2, stop, PROTOCOL_ERROR, fieldName); // [MQTT-3.3.2-14]
         }
         yield stop;
       }
-      case BINARY -> binaryEnd(a, at, end, what);
+      case BINARY -> binaryEnd(a, at, end, fieldName);
       case STRING_PAIR -> { // [MQTT-1.5.7-1]
         yield stringEnd(
             a,

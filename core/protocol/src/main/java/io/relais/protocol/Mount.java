@@ -28,9 +28,9 @@ public record Mount(String prefix) {
     return topic.startsWith(RESERVED) ? topic.substring(topic.indexOf("/$") + 1) : topic;
   }
 
-  /// @param own a topic or filter, without a prefix like `$share/GROUP/`
-  public String mounted(String own) {
-    return own.startsWith("$") ? RESERVED + prefix + own : prefix + own;
+  /// @param tenantTopic a topic or filter, without a prefix like `$share/GROUP/`
+  public String mounted(String tenantTopic) {
+    return tenantTopic.startsWith("$") ? RESERVED + prefix + tenantTopic : prefix + tenantTopic;
   }
 
   /// Whether [#mounted] can give this topic or filter.

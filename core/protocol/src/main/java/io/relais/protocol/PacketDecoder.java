@@ -403,14 +403,14 @@ public final class PacketDecoder {
     long seen =
         Fields.checkProperties(
             encoded, 0, encoded.length, PacketType.PUBLISH, false, Sender.SERVER, null);
-    for (Property own :
+    for (Property property :
         List.of(
             Property.TOPIC_ALIAS,
             Property.MESSAGE_EXPIRY_INTERVAL,
             Property.SUBSCRIPTION_IDENTIFIER)) {
-      if ((seen & Fields.bit(own)) != 0) {
+      if ((seen & Fields.bit(property)) != 0) {
         throw Fields.protocolError(
-            own + " is set for each receiver, and is not kept with a message");
+            property + " is set for each receiver, and is not kept with a message");
       }
     }
   }

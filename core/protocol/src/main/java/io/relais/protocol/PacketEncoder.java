@@ -336,10 +336,10 @@ public final class PacketEncoder {
     return 2 + lengthField(bytes.length, "binary field");
   }
 
-  private static int lengthField(int length, String what) {
+  private static int lengthField(int length, String fieldKind) {
     if (length > 0xFFFF) { // [MQTT-4.7.3-3] [v3:MQTT-4.7.3-3]
       throw new IllegalArgumentException(
-          "A %s of %d bytes cannot be written; the limit is 65535".formatted(what, length));
+          "A %s of %d bytes cannot be written; the limit is 65535".formatted(fieldKind, length));
     }
     return length;
   }

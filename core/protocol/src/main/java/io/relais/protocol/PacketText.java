@@ -21,9 +21,9 @@ public final class PacketText {
   private final boolean discreet;
   private final int charsMax;
 
-  private PacketText(ProtocolVersion version, boolean discreet, int charsMax) {
+  private PacketText(ProtocolVersion version, boolean redacts, int charsMax) {
     this.version = version;
-    this.discreet = discreet;
+    this.discreet = redacts;
     this.charsMax = charsMax;
   }
 
@@ -54,10 +54,10 @@ public final class PacketText {
   }
 
   /// Shortens a text to this number of characters, and marks where it was cut.
-  public static String cut(CharSequence told, int charsMax) {
-    return told.length() <= charsMax
-        ? told.toString()
-        : told.subSequence(0, whole(told, charsMax)) + " ...";
+  public static String cut(CharSequence value, int charsMax) {
+    return value.length() <= charsMax
+        ? value.toString()
+        : value.subSequence(0, whole(value, charsMax)) + " ...";
   }
 
   /// Limits the number of characters, but does not split a surrogate pair.
@@ -127,12 +127,12 @@ public final class PacketText {
   }
 
   /// Whether the text is long enough. If so, adds how many items are left out.
-  private boolean isLong(int count, String what) {
+  private boolean isLong(int count, String itemName) {
     if (text.length() <= charsMax) {
       return false;
     }
     text.setLength(whole(text, Math.max(0, charsMax - 24)));
-    text.append(" ... (").append(count).append(' ').append(what).append(')');
+    text.append(" ... (").append(count).append(' ').append(itemName).append(')');
     return true;
   }
 

@@ -22,15 +22,15 @@ final class Reader {
     return at == end;
   }
 
-  int unsignedByte(String what) throws MalformedPacket {
+  int unsignedByte(String fieldName) throws MalformedPacket {
     int start = at;
-    at = Fields.bytesEnd(a, at, end, 1, what);
+    at = Fields.bytesEnd(a, at, end, 1, fieldName);
     return a[start] & 0xFF;
   }
 
-  int unsignedShort(String what) throws MalformedPacket {
+  int unsignedShort(String fieldName) throws MalformedPacket {
     int start = at;
-    at = Fields.bytesEnd(a, at, end, 2, what);
+    at = Fields.bytesEnd(a, at, end, 2, fieldName);
     return Fields.unsignedShort(a, start);
   }
 
@@ -40,26 +40,26 @@ final class Reader {
     return id;
   }
 
-  String string(String what) throws MalformedPacket {
+  String string(String fieldName) throws MalformedPacket {
     int start = at + 2;
-    at = Fields.stringEnd(a, at, end, what);
+    at = Fields.stringEnd(a, at, end, fieldName);
     return Fields.string(a, start, at);
   }
 
   /// Reads a topic name. It must not be empty or contain wildcards.
-  String topic(String what) throws MalformedPacket {
+  String topic(String fieldName) throws MalformedPacket {
     int start = at + 2;
-    String topic = string(what);
+    String topic = string(fieldName);
     if (topic.isEmpty()) { // [MQTT-4.7.3-1] [v3:MQTT-4.7.3-1]
-      throw new MalformedPacket(ReasonCode.TOPIC_NAME_INVALID, what + " is empty");
+      throw new MalformedPacket(ReasonCode.TOPIC_NAME_INVALID, fieldName + " is empty");
     }
-    Fields.checkNoWildcard(a, start, at, ReasonCode.TOPIC_NAME_INVALID, what);
+    Fields.checkNoWildcard(a, start, at, ReasonCode.TOPIC_NAME_INVALID, fieldName);
     return topic;
   }
 
-  byte[] binary(String what) throws MalformedPacket {
+  byte[] binary(String fieldName) throws MalformedPacket {
     int start = at + 2;
-    at = Fields.binaryEnd(a, at, end, what);
+    at = Fields.binaryEnd(a, at, end, fieldName);
     return Arrays.copyOfRange(a, start, at);
   }
 

@@ -293,9 +293,9 @@ public final class TopicTree<T> {
       if (step.level != null) {
         path.append('/');
       }
-      T many = step.node.many;
-      if (many != null) {
-        visitor.accept(path + "#", many);
+      T multiLevelValue = step.node.many;
+      if (multiLevelValue != null) {
+        visitor.accept(path + "#", multiLevelValue);
       }
       int length = path.length();
       Node<T> plus = step.node.plus;

@@ -53,21 +53,21 @@ public final class Topics {
     return null;
   }
 
-  private static @Nullable String problemWithText(String text, String what) {
+  private static @Nullable String problemWithText(String text, String subject) {
     if (text.isEmpty()) { // [MQTT-4.7.3-1] [v3:MQTT-4.7.3-1]
-      return what + " must not be empty";
+      return subject + " must not be empty";
     }
     int nul = text.indexOf('\0');
     if (nul >= 0) { // [MQTT-4.7.3-2] [v3:MQTT-4.7.3-2]
-      return what + " must not contain U+0000, found at index " + nul;
+      return subject + " must not contain U+0000, found at index " + nul;
     }
     try {
       int bytes = Utf8.length(text);
       return bytes <= 0xFFFF // [MQTT-4.7.3-3] [v3:MQTT-4.7.3-3]
           ? null
-          : what + " can have at most 65535 bytes of UTF-8, but this one has " + bytes;
-    } catch (IllegalArgumentException halfAPair) {
-      return what + " must be valid UTF-8: " + halfAPair.getMessage();
+          : subject + " can have at most 65535 bytes of UTF-8, but this one has " + bytes;
+    } catch (IllegalArgumentException unpairedSurrogate) {
+      return subject + " must be valid UTF-8: " + unpairedSurrogate.getMessage();
     }
   }
 
@@ -93,21 +93,21 @@ public final class Topics {
   /// Whether a filter matches a topic. This is the simple definition. Tests compare [TopicTree]
   /// with it.
   public static boolean matches(String filter, String topic) {
-    String[] wanted = filter.split("/", -1);
+    String[] filterLevels = filter.split("/", -1);
     String[] given = topic.split("/", -1);
-    boolean wildFirst = wanted[0].equals("#") || wanted[0].equals("+");
+    boolean wildFirst = filterLevels[0].equals("#") || filterLevels[0].equals("+");
     if (wildFirst && topic.startsWith("$")) { // [MQTT-4.7.2-1] [v3:MQTT-4.7.2-1]
       return false;
     }
-    for (int i = 0; i < wanted.length; i++) {
-      if (wanted[i].equals("#")) {
+    for (int i = 0; i < filterLevels.length; i++) {
+      if (filterLevels[i].equals("#")) {
         return true; // and the level above it as well
       }
-      if (i == given.length || !(wanted[i].equals("+") || wanted[i].equals(given[i]))) {
+      if (i == given.length || !(filterLevels[i].equals("+") || filterLevels[i].equals(given[i]))) {
         return false;
       }
     }
-    return wanted.length == given.length;
+    return filterLevels.length == given.length;
   }
 
   /// Whether a text has no control characters and no noncharacters. The standard lets a receiver

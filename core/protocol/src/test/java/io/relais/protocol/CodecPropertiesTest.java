@@ -91,14 +91,14 @@ class CodecPropertiesTest {
     Sender from = RandomPackets.oneOf(random, Sender.values());
 
     Object record = record(v, from, bytes, 0, bytes.length);
-    byte[] around = new byte[bytes.length + 16];
-    Arrays.fill(around, (byte) random.nextInt());
-    System.arraycopy(bytes, 0, around, 8, bytes.length);
+    byte[] padded = new byte[bytes.length + 16];
+    Arrays.fill(padded, (byte) random.nextInt());
+    System.arraycopy(bytes, 0, padded, 8, bytes.length);
 
-    assertThat(record(v, from, around, 8, 8 + bytes.length)).isEqualTo(record);
+    assertThat(record(v, from, padded, 8, 8 + bytes.length)).isEqualTo(record);
     int type = bytes[0] >> 4 & 0x0F;
     if (type >= PacketType.PUBLISH.number() && type <= PacketType.PUBCOMP.number()) {
-      assertThat(view(v, from, around, 8, 8 + bytes.length)).isEqualTo(record);
+      assertThat(view(v, from, padded, 8, 8 + bytes.length)).isEqualTo(record);
     }
     if (record instanceof Packet packet) {
       byte[] encoded = encode(packet, v);

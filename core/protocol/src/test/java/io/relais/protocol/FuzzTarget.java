@@ -25,11 +25,11 @@ public interface FuzzTarget {
   @TestFactory
   default Stream<DynamicTest> known_inputs_give_no_finding() throws Exception {
     return FuzzInputs.known(this).entrySet().stream()
-        .map(one -> dynamicTest(one.getKey(), () -> FuzzLimits.replay(this, one.getValue())));
+        .map(input -> dynamicTest(input.getKey(), () -> FuzzLimits.replay(this, input.getValue())));
   }
 
   /// Seeds with one byte for each character.
-  static List<byte[]> texts(String... texts) {
-    return Stream.of(texts).map(text -> text.getBytes(ISO_8859_1)).toList();
+  static List<byte[]> texts(String... strings) {
+    return Stream.of(strings).map(text -> text.getBytes(ISO_8859_1)).toList();
   }
 }

@@ -85,11 +85,11 @@ class PacketVectorsTest {
   @ParameterizedTest
   @MethodSource("accepted")
   void a_packet_in_the_middle_of_an_array_decodes_alike(Vector row) throws Exception {
-    byte[] around = new byte[row.bytes().length + 20];
-    Arrays.fill(around, (byte) 0xFF);
-    System.arraycopy(row.bytes(), 0, around, 10, row.bytes().length);
+    byte[] padded = new byte[row.bytes().length + 20];
+    Arrays.fill(padded, (byte) 0xFF);
+    System.arraycopy(row.bytes(), 0, padded, 10, row.bytes().length);
 
-    Packet packet = decode(row, around, 10, row.bytes().length);
+    Packet packet = decode(row, padded, 10, row.bytes().length);
 
     assertThat(packet).isEqualTo(decode(row));
   }
@@ -108,13 +108,13 @@ class PacketVectorsTest {
   void the_table_has_every_packet_type_and_property_both_well_and_ill_formed() {
     Set<PacketType> accepted = EnumSet.noneOf(PacketType.class);
     Set<PacketType> refused = EnumSet.noneOf(PacketType.class);
-    StringBuilder texts = new StringBuilder();
+    StringBuilder notations = new StringBuilder();
 
     for (Vector row : all()) {
       int type = row.bytes()[0] >> 4 & 0x0F;
       if (row.outcome() instanceof Outcome.Accepted(String text, boolean _)) {
         accepted.add(PacketType.of(type));
-        texts.append(text).append('\n');
+        notations.append(text).append('\n');
       } else if (type > 0) {
         refused.add(PacketType.of(type));
       }
@@ -127,7 +127,7 @@ class PacketVectorsTest {
           property == Property.USER_PROPERTY
               ? " user:"
               : " " + property.name().toLowerCase(Locale.ROOT).replace('_', '-') + "=";
-      assertThat(texts).contains(name);
+      assertThat(notations).contains(name);
     }
   }
 

@@ -148,8 +148,9 @@ public final class RandomPackets {
   }
 
   private Packet.Auth auth() {
-    ReasonCode own = sender == Sender.CLIENT ? ReasonCode.REAUTHENTICATE : ReasonCode.SUCCESS;
-    ReasonCode reason = random.nextBoolean() ? own : ReasonCode.CONTINUE_AUTHENTICATION;
+    ReasonCode senderReason =
+        sender == Sender.CLIENT ? ReasonCode.REAUTHENTICATE : ReasonCode.SUCCESS;
+    ReasonCode reason = random.nextBoolean() ? senderReason : ReasonCode.CONTINUE_AUTHENTICATION;
     if (reason == ReasonCode.SUCCESS && random.nextBoolean()) {
       return new Packet.Auth(reason, Properties.NONE);
     }
@@ -254,8 +255,8 @@ public final class RandomPackets {
     return text.toString();
   }
 
-  private byte[] bytes(int most) {
-    byte[] bytes = new byte[random.nextInt(most + 1)];
+  private byte[] bytes(int maxLength) {
+    byte[] bytes = new byte[random.nextInt(maxLength + 1)];
     random.nextBytes(bytes);
     return bytes;
   }

@@ -123,8 +123,8 @@ class TopicTreeTest {
   @Test
   void readers_see_every_lasting_filter_and_no_exception_under_a_writer() throws Exception {
     TopicTree<String> tree = new TopicTree<>();
-    List<String> lasting = List.of("a/b", "+/b", "a/#", "#", "a/+");
-    lasting.forEach(filter -> tree.put(filter, filter));
+    List<String> unchanged = List.of("a/b", "+/b", "a/#", "#", "a/+");
+    unchanged.forEach(filter -> tree.put(filter, filter));
     AtomicBoolean done = new AtomicBoolean();
     try (ExecutorService threads = Executors.newFixedThreadPool(3)) {
       List<Future<Integer>> readers = new ArrayList<>();
@@ -134,8 +134,8 @@ class TopicTreeTest {
                 () -> {
                   int rounds = 0;
                   do {
-                    assertThat(matches(tree, "a/b")).containsAll(lasting);
-                    assertThat(content(tree)).containsKeys(lasting.toArray(String[]::new));
+                    assertThat(matches(tree, "a/b")).containsAll(unchanged);
+                    assertThat(content(tree)).containsKeys(unchanged.toArray(String[]::new));
                     rounds++;
                   } while (!done.get());
                   return rounds;

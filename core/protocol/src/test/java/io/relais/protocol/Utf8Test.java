@@ -41,9 +41,9 @@ class Utf8Test {
           byte[] bytes = nearlyUtf8(random);
           int start = random.nextInt(bytes.length + 1);
 
-          boolean taken = Utf8.firstBadByte(bytes, start, bytes.length) < 0;
+          boolean accepted = Utf8.firstBadByte(bytes, start, bytes.length) < 0;
 
-          assertThat(taken).isEqualTo(platformTakes(bytes, start));
+          assertThat(accepted).isEqualTo(platformTakes(bytes, start));
         });
   }
 

@@ -114,14 +114,14 @@ public final class ApiRouter implements WebServer.Handler {
     String method = exchange.getRequestMethod();
     Operation operation = null;
     Map<String, String> path = Map.of();
-    var others = new TreeSet<String>();
-    for (Operation one : operations) {
-      Map<String, String> values = one.path().match(segments);
-      if (values != null && one.method().equals(method)) {
-        operation = one;
+    var allowedMethods = new TreeSet<String>();
+    for (Operation candidate : operations) {
+      Map<String, String> values = candidate.path().match(segments);
+      if (values != null && candidate.method().equals(method)) {
+        operation = candidate;
         path = values;
       } else if (values != null) {
-        others.add(one.method());
+        allowedMethods.add(candidate.method());
       }
     }
     boolean open = operation != null && operation.role() == null;
@@ -130,9 +130,9 @@ public final class ApiRouter implements WebServer.Handler {
             ? null
             : authenticator.authenticate(exchange, operation != null && operation.acceptsBasic());
     if (operation == null) {
-      throw others.isEmpty()
+      throw allowedMethods.isEmpty()
           ? ApiException.notFound("There is no " + exchange.getRequestURI().getRawPath())
-          : ApiException.methodNotAllowed(String.join(", ", others));
+          : ApiException.methodNotAllowed(String.join(", ", allowedMethods));
     }
     Operation called = operation;
     authorize(called, caller);
@@ -144,10 +144,10 @@ public final class ApiRouter implements WebServer.Handler {
       answer(exchange, called, path, caller, new byte[0]);
       return;
     }
-    int most = open ? OPEN_BODY_BYTES_MAX : BODY_BYTES_MAX;
-    long large = reserveBody(exchange, most);
+    int maxBytes = open ? OPEN_BODY_BYTES_MAX : BODY_BYTES_MAX;
+    long large = reserveBody(exchange, maxBytes);
     try {
-      answer(exchange, called, path, caller, body(exchange, most));
+      answer(exchange, called, path, caller, body(exchange, maxBytes));
     } finally {
       largeBodies.giveBack(large);
     }
@@ -327,8 +327,8 @@ public final class ApiRouter implements WebServer.Handler {
   // ---- bodies
 
   /// @return the bytes to give back to [#largeBodies] after the request
-  private long reserveBody(Exchange exchange, int most) {
-    long bytes = announced(exchange, most);
+  private long reserveBody(Exchange exchange, int maxBytes) {
+    long bytes = announced(exchange, maxBytes);
     if (bytes <= SMALL_BYTES_MAX) {
       return 0;
     }
@@ -341,22 +341,22 @@ public final class ApiRouter implements WebServer.Handler {
   /// The expected size of the body.
   ///
   /// @throws Failure if it is too large
-  private static long announced(Exchange exchange, int most) {
+  private static long announced(Exchange exchange, int maxBytes) {
     String length = exchange.getRequestHeaders().getFirst("Content-Length");
     if (length == null) {
-      return exchange.getRequestHeaders().containsKey("Transfer-Encoding") ? most : 0;
+      return exchange.getRequestHeaders().containsKey("Transfer-Encoding") ? maxBytes : 0;
     }
     long announced = Long.parseLong(length); // the server has looked at it
-    if (announced > most) {
-      throw LimitException.tooLarge(most);
+    if (announced > maxBytes) {
+      throw LimitException.tooLarge(maxBytes);
     }
     return announced;
   }
 
-  private static byte[] body(Exchange exchange, int most) throws IOException {
-    byte[] body = exchange.getRequestBody().readNBytes(most + 1);
-    if (body.length > most) {
-      throw LimitException.tooLarge(most);
+  private static byte[] body(Exchange exchange, int maxBytes) throws IOException {
+    byte[] body = exchange.getRequestBody().readNBytes(maxBytes + 1);
+    if (body.length > maxBytes) {
+      throw LimitException.tooLarge(maxBytes);
     }
     return body;
   }
@@ -412,9 +412,9 @@ public final class ApiRouter implements WebServer.Handler {
   /// The token in the header `Authorization: Bearer`; null if it is missing. A browser cannot set
   /// that header for a WebSocket, so it offers the token as the subprotocol `bearer.TOKEN`.
   public static @Nullable String bearerToken(Exchange exchange) {
-    String said = exchange.getRequestHeaders().getFirst("Authorization");
-    if (said != null && said.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-      return said.substring(SCHEME.length()).trim();
+    String header = exchange.getRequestHeaders().getFirst("Authorization");
+    if (header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+      return header.substring(SCHEME.length()).trim();
     }
     return exchange.getRequestHeaders().getOrDefault("Sec-WebSocket-Protocol", List.of()).stream()
         .flatMap(line -> Stream.of(line.split(",", -1)))

@@ -43,7 +43,7 @@ public final class BodyErrors {
       return "one of "
           + listed(
               Arrays.stream(type.getEnumConstants())
-                  .map(one -> Json.MAPPER.convertValue(one, String.class))
+                  .map(constant -> Json.MAPPER.convertValue(constant, String.class))
                   .toList());
     }
     if (type.isArray() || List.class.isAssignableFrom(type)) {

@@ -39,14 +39,14 @@ public final class Call {
   private final BooleanSupplier holds;
   private List<String> edited = List.of();
 
-  /// @param holds whether the caller would still be allowed to make this request
+  /// @param stillAuthorized whether the caller would still be allowed to make this request
   Call(
       Exchange exchange,
       Map<String, String> path,
       Map<String, String> query,
       @Nullable Caller caller,
       byte[] body,
-      BooleanSupplier holds) {
+      BooleanSupplier stillAuthorized) {
     this(
         exchange,
         new Origin(
@@ -57,7 +57,7 @@ public final class Call {
         query,
         caller,
         body,
-        holds);
+        stillAuthorized);
   }
 
   /// A call that another node has passed on.
@@ -77,14 +77,14 @@ public final class Call {
       Map<String, String> query,
       @Nullable Caller caller,
       byte[] body,
-      BooleanSupplier holds) {
+      BooleanSupplier stillAuthorized) {
     this.exchange = exchange;
     this.origin = origin;
     this.path = path;
     this.query = query;
     this.caller = caller;
     this.body = body;
-    this.holds = holds;
+    this.holds = stillAuthorized;
   }
 
   /// Whether the caller's token or key is still valid for this request. Streams check this about
@@ -157,21 +157,21 @@ public final class Call {
     }
   }
 
-  public int number(String name, int standard, int least, int most) {
+  public int number(String name, int defaultValue, int min, int max) {
     String text = query.get(name);
     if (text == null) {
-      return standard;
+      return defaultValue;
     }
     try {
       int value = Integer.parseInt(text);
-      if (value >= least && value <= most) {
+      if (value >= min && value <= max) {
         return value;
       }
     } catch (NumberFormatException e) {
       // said below
     }
     throw ApiException.invalid(
-        name, "is '%s', but must be a number from %d to %d".formatted(text, least, most));
+        name, "is '%s', but must be a number from %d to %d".formatted(text, min, max));
   }
 
   /// A constant, written in lower case with hyphens; null: the parameter is missing.
@@ -182,7 +182,9 @@ public final class Call {
     }
     List<E> all = List.of(type.getEnumConstants());
     List<String> words =
-        all.stream().map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-')).toList();
+        all.stream()
+            .map(constant -> constant.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .toList();
     if (!words.contains(text)) {
       throw ApiException.invalid(
           name, "is '%s', but must be one of %s".formatted(text, String.join(", ", words)));
@@ -221,11 +223,11 @@ public final class Call {
 
   /// The same for lists that are sorted by number.
   ///
-  /// @param standard the start of the first page
-  public long cursor(long standard) {
+  /// @param defaultValue the start of the first page
+  public long cursor(long defaultValue) {
     String text = cursor();
     try {
-      return text == null ? standard : Long.parseLong(text);
+      return text == null ? defaultValue : Long.parseLong(text);
     } catch (NumberFormatException e) {
       throw ApiException.invalid("cursor", "is not a cursor from this endpoint");
     }
@@ -238,8 +240,8 @@ public final class Call {
     if (text == null || text.isEmpty()) {
       return name -> true;
     }
-    String wanted = text.toLowerCase(Locale.ROOT);
-    return name -> name.toLowerCase(Locale.ROOT).contains(wanted);
+    String searchText = text.toLowerCase(Locale.ROOT);
+    return name -> name.toLowerCase(Locale.ROOT).contains(searchText);
   }
 
   public static @Nullable String cursor(@Nullable String of) {

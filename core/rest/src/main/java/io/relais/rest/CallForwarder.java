@@ -35,11 +35,11 @@ public final class CallForwarder {
   private final CatchUp catchUp;
 
   public CallForwarder(
-      Administration broker, NodeRpc questions, CatchUp catchUp, List<Operation> operations) {
+      Administration broker, NodeRpc rpc, CatchUp catchUp, List<Operation> operations) {
     this.broker = broker;
-    this.questions = questions;
+    this.questions = rpc;
     this.operations = List.copyOf(operations);
-    this.calls = questions.define("call", Passed.class, JsonNode.class, this::answer);
+    this.calls = rpc.define("call", Passed.class, JsonNode.class, this::answer);
     this.catchUp = catchUp;
   }
 
@@ -51,26 +51,26 @@ public final class CallForwarder {
     if (operation.change() == Operation.Change.SHARED) {
       QuorumCheck.require(broker.store());
     }
-    Object answer = route(operation, call);
+    Object response = route(operation, call);
     if (operation.change() == Operation.Change.SHARED) {
       letLoopsCatchUp();
     }
     if (operation.change() != Operation.Change.NONE) {
       catchUp.awaitOthers();
     }
-    return answer;
+    return response;
   }
 
   private @Nullable Object route(Operation operation, Call call) throws Exception {
-    NodeScope place = operation.place();
-    if (place == null) {
+    NodeScope nodeScope = operation.place();
+    if (nodeScope == null) {
       return operation.handler().handle(call);
     }
     String chosen = questions.chosen(call);
     if (chosen != null || questions.others().isEmpty()) {
       return handleOn(chosen, operation, call);
     }
-    return switch (place) {
+    return switch (nodeScope) {
       case NodeScope.OfClient of -> {
         String clientId = of.clientId().apply(call);
         yield handleOn(
@@ -99,8 +99,8 @@ public final class CallForwarder {
       return operation.handler().handle(call);
     }
     try {
-      JsonNode answer = calls.ask(node, passed(operation, call));
-      return answer.isNull() ? null : answer;
+      JsonNode response = calls.ask(node, passed(operation, call));
+      return response.isNull() ? null : response;
     } catch (IOException e) {
       throw ApiException.silent(node, e);
     }
@@ -109,11 +109,11 @@ public final class CallForwarder {
   /// This node goes first, so the others never get a call with mistakes.
   private <A> A handleEverywhere(NodeScope.Everywhere<A> all, Operation operation, Call call)
       throws Exception {
-    A own = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
+    A localResponse = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
     NodeAnswers<A> parts =
         askOthers(operation, call)
             .map(json -> NodeRpc.reader().forType(all.type()).readValue(json));
-    return all.merge().apply(parts.with(questions.self(), own), call);
+    return all.merge().apply(parts.with(questions.self(), localResponse), call);
   }
 
   private NodeAnswers<JsonNode> askOthers(Operation operation, Call call) {
@@ -150,23 +150,24 @@ public final class CallForwarder {
 
   // ---- answering
 
-  private JsonNode answer(Passed passed) throws Exception {
+  private JsonNode answer(Passed forwarded) throws Exception {
     for (Operation operation : operations) {
-      if (operation.place() != null && name(operation).equals(passed.operation)) {
+      if (operation.place() != null && name(operation).equals(forwarded.operation)) {
         if (operation.role() != null) {
-          passed.caller.needs(operation.role(), operation.scope());
+          forwarded.caller.needs(operation.role(), operation.scope());
         }
         if (operation.change() == Operation.Change.SHARED) {
           QuorumCheck.require(broker.store());
         }
-        var query = new HashMap<>(passed.query);
+        var query = new HashMap<>(forwarded.query);
         query.put("node", questions.self());
-        var call = new Call(passed.origin, passed.path, query, passed.caller, passed.body);
-        Object answer = operation.handler().handle(call);
-        return answer == null ? Json.MAPPER.nullNode() : Json.MAPPER.valueToTree(answer);
+        var call =
+            new Call(forwarded.origin, forwarded.path, query, forwarded.caller, forwarded.body);
+        Object response = operation.handler().handle(call);
+        return response == null ? Json.MAPPER.nullNode() : Json.MAPPER.valueToTree(response);
       }
     }
     throw ApiException.notFound(
-        "The node %s does not support %s".formatted(questions.self(), passed.operation));
+        "The node %s does not support %s".formatted(questions.self(), forwarded.operation));
   }
 }

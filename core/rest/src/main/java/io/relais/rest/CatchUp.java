@@ -16,10 +16,10 @@ public final class CatchUp {
   private final Clock clock;
   private final NodeRpc.Question<Long, Boolean> applied;
 
-  public CatchUp(Administration broker, NodeRpc questions, Clock clock) {
+  public CatchUp(Administration broker, NodeRpc rpc, Clock clock) {
     this.broker = broker;
     this.clock = clock;
-    applied = questions.define("applied", Long.class, Boolean.class, this::awaitApplied);
+    applied = rpc.define("applied", Long.class, Boolean.class, this::awaitApplied);
   }
 
   /// Behind a load balancer, the next call goes to another node. That node must know the new token

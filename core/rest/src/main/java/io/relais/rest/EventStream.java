@@ -33,11 +33,11 @@ public final class EventStream implements AutoCloseable {
     private final AtomicInteger taken = new AtomicInteger();
     private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
 
-    /// @param what the end of the error message, for example `streams are open already`
-    public Slots(int most, String what) {
-      this.most = most;
-      this.what = what;
-      this.ofCallerMax = most / 4;
+    /// @param errorSuffix the end of the error message, for example `streams are open already`
+    public Slots(int maxStreams, String errorSuffix) {
+      this.most = maxStreams;
+      this.what = errorSuffix;
+      this.ofCallerMax = maxStreams / 4;
     }
 
     /// @throws Failure if there are too many streams
@@ -127,11 +127,11 @@ public final class EventStream implements AutoCloseable {
     toldNanos = System.nanoTime();
   }
 
-  /// @param inAll the number of dropped events since the start of the stream
-  public void reportDropped(long inAll) throws IOException {
-    if (inAll > toldDropped) {
-      send("dropped", Map.of("dropped", inAll - toldDropped));
-      toldDropped = inAll;
+  /// @param totalDropped the number of dropped events since the start of the stream
+  public void reportDropped(long totalDropped) throws IOException {
+    if (totalDropped > toldDropped) {
+      send("dropped", Map.of("dropped", totalDropped - toldDropped));
+      toldDropped = totalDropped;
     }
   }
 

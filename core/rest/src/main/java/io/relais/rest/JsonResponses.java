@@ -43,16 +43,16 @@ final class JsonResponses {
       boolean isPage,
       Callable<@Nullable Object> content)
       throws Exception {
-    var answer = new Answer(caller);
+    var response = new Answer(caller);
     try {
       if (isPage) {
-        makeInTurn(answer, content);
+        makeInTurn(response, content);
       } else {
-        make(answer, content);
+        make(response, content);
       }
-      answer.send(exchange, status);
+      response.send(exchange, status);
     } finally {
-      answer.giveBack();
+      response.giveBack();
     }
   }
 
@@ -60,36 +60,36 @@ final class JsonResponses {
   void send(
       Exchange exchange, String caller, ForeignEndpoint endpoint, ForeignEndpoint.Request request)
       throws IOException, InterruptedException {
-    var answer = new Answer(caller);
+    var response = new Answer(caller);
     try {
-      endpoint.handle(request, answer);
-      if (answer.isCut) {
+      endpoint.handle(request, response);
+      if (response.isCut) {
         throw LimitException.tooManyLargeAnswers();
       }
-      answer.send(exchange, answer.length == 0 ? 204 : 200);
+      response.send(exchange, response.length == 0 ? 204 : 200);
     } finally {
-      answer.giveBack();
+      response.giveBack();
     }
   }
 
-  private void makeInTurn(Answer answer, Callable<@Nullable Object> content) throws Exception {
+  private void makeInTurn(Answer response, Callable<@Nullable Object> content) throws Exception {
     if (!turns.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
       throw LimitException.tooManyLargeAnswers();
     }
     try {
-      make(answer, content);
+      make(response, content);
     } finally {
       turns.release();
     }
   }
 
   /// A separate method, so that the source data can be collected while the answer is being sent.
-  private static void make(Answer answer, Callable<@Nullable Object> content) throws Exception {
-    Object made = content.call();
-    if (made != null) {
-      Json.MAPPER.writeValue(answer, made);
+  private static void make(Answer response, Callable<@Nullable Object> content) throws Exception {
+    Object value = content.call();
+    if (value != null) {
+      Json.MAPPER.writeValue(response, value);
     }
-    if (answer.isCut) {
+    if (response.isCut) {
       throw LimitException.tooManyLargeAnswers();
     }
   }

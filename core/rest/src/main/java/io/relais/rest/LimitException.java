@@ -23,8 +23,8 @@ public final class LimitException extends ApiException {
     this.reason = reason;
   }
 
-  static LimitException tooLarge(long most) {
-    String detail = "The body of this request can have up to " + most + " bytes";
+  static LimitException tooLarge(long maxBytes) {
+    String detail = "The body of this request can have up to " + maxBytes + " bytes";
     return new LimitException(413, BLANK, "Content too large", detail, Map.of(), Reason.BODY);
   }
 
@@ -53,9 +53,9 @@ public final class LimitException extends ApiException {
         Reason.MEMORY);
   }
 
-  /// @param whose the name of an account or key
-  static LimitException tooManyStreams(String whose, int most) {
-    String detail = "%s already has %d of these streams open".formatted(whose, most);
+  /// @param callerName the name of an account or key
+  static LimitException tooManyStreams(String callerName, int maxStreams) {
+    String detail = "%s already has %d of these streams open".formatted(callerName, maxStreams);
     return new LimitException(503, BLANK, "Unavailable", detail, Map.of(), Reason.STREAMS);
   }
 

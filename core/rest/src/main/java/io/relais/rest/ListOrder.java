@@ -21,7 +21,7 @@ public record ListOrder<T>(
     Function<T, String> key, Comparator<String> order, BinaryOperator<T> combine) {
 
   public static <T> ListOrder<T> ascending(Function<T, String> key) {
-    return ascending(key, (one, unused) -> one);
+    return ascending(key, (first, unused) -> first);
   }
 
   public static <T> ListOrder<T> ascending(Function<T, String> key, BinaryOperator<T> combine) {
@@ -29,21 +29,21 @@ public record ListOrder<T>(
   }
 
   public static <T> ListOrder<T> descending(Function<T, String> key) {
-    return new ListOrder<>(key, Comparator.reverseOrder(), (one, unused) -> one);
+    return new ListOrder<>(key, Comparator.reverseOrder(), (first, unused) -> first);
   }
 
   /// The page that a call asks for.
   public Items<T> page(Stream<T> all, Call call) {
     String after = call.cursor();
     List<T> rest =
-        all.filter(one -> after == null || order.compare(key.apply(one), after) > 0).toList();
+        all.filter(item -> after == null || order.compare(key.apply(item), after) > 0).toList();
     return merge(List.of(new Items<>(rest, null)), call.limit(), null);
   }
 
   /// A list that has more pages is known only up to its cursor, and so is the merged list.
   public Items<T> merge(List<Items<T>> lists, int limit, @Nullable List<String> missing) {
     var merged = new TreeMap<String, T>(order);
-    String known = null;
+    String earliestCursor = null;
     for (Items<T> list : lists) {
       for (T item : list.items()) {
         merged.merge(key.apply(item), item, combine);
@@ -51,20 +51,23 @@ public record ListOrder<T>(
       if (list.next() != null) {
         String last =
             new String(Base64.getUrlDecoder().decode(list.next()), StandardCharsets.UTF_8);
-        known = known == null || order.compare(last, known) < 0 ? last : known;
+        earliestCursor =
+            earliestCursor == null || order.compare(last, earliestCursor) < 0
+                ? last
+                : earliestCursor;
       }
     }
     List<T> items = new ArrayList<>();
-    String next = known;
-    for (Map.Entry<String, T> one : merged.entrySet()) {
-      if (known != null && order.compare(one.getKey(), known) > 0) {
+    String next = earliestCursor;
+    for (Map.Entry<String, T> entry : merged.entrySet()) {
+      if (earliestCursor != null && order.compare(entry.getKey(), earliestCursor) > 0) {
         break;
       }
       if (items.size() == limit) {
         next = key.apply(items.getLast());
         break;
       }
-      items.add(one.getValue());
+      items.add(entry.getValue());
     }
     return new Items<>(items, Call.cursor(next), missing);
   }

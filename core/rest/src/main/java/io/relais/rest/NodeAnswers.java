@@ -21,15 +21,15 @@ public record NodeAnswers<A>(
     return List.copyOf(byNode.values());
   }
 
-  public NodeAnswers<A> with(String node, A answer) {
+  public NodeAnswers<A> with(String node, A response) {
     var all = new TreeMap<>(byNode);
-    all.put(node, answer);
+    all.put(node, response);
     return new NodeAnswers<>(all, refused, missing);
   }
 
   <B> NodeAnswers<B> map(Function<A, B> change) {
     var all = new TreeMap<String, B>();
-    byNode.forEach((node, answer) -> all.put(node, change.apply(answer)));
+    byNode.forEach((node, response) -> all.put(node, change.apply(response)));
     return new NodeAnswers<>(all, refused, missing);
   }
 }

@@ -60,7 +60,7 @@ public final class NodeRpc {
 
   /// Runs on a virtual thread, so it may wait.
   public interface Answerer<Q, A> {
-    A answer(Q question) throws Exception;
+    A answer(Q request) throws Exception;
   }
 
   /// A function that can be called on other nodes.
@@ -68,53 +68,54 @@ public final class NodeRpc {
     private final String name;
     private final Class<A> answerType;
 
-    private Question(String name, Class<A> answerType) {
+    private Question(String name, Class<A> responseType) {
       this.name = name;
-      this.answerType = answerType;
+      this.answerType = responseType;
     }
 
     /// @throws Failure the error that the node has answered
     /// @throws IOException if it does not answer
-    public A ask(String node, Q question) throws IOException {
-      byte[] asked =
-          Json.MAPPER.writeValueAsBytes(new Asked(name, Json.MAPPER.valueToTree(question)));
+    public A ask(String node, Q request) throws IOException {
+      byte[] requestBytes =
+          Json.MAPPER.writeValueAsBytes(new Asked(name, Json.MAPPER.valueToTree(request)));
       try {
-        Answered answer = reader().forType(Answered.class).readValue(store.bus().ask(node, asked));
+        Answered response =
+            reader().forType(Answered.class).readValue(store.bus().ask(node, requestBytes));
         late.remove(node);
-        if (answer.problem != null) {
-          throw ApiException.of(answer.problem);
+        if (response.problem != null) {
+          throw ApiException.of(response.problem);
         }
-        return reader().treeToValue(answer.content, answerType);
+        return reader().treeToValue(response.content, answerType);
       } catch (JacksonException e) {
         throw new IOException(node + " is still starting, or runs a different version", e);
       }
     }
 
-    public NodeAnswers<A> askOthers(Q question, Duration timeout) {
-      return askEach(others(), question, timeout);
+    public NodeAnswers<A> askOthers(Q request, Duration timeout) {
+      return askEach(others(), request, timeout);
     }
 
     /// Asks the nodes at the same time.
-    public NodeAnswers<A> askEach(Set<String> nodes, Q question, Duration timeout) {
+    public NodeAnswers<A> askEach(Set<String> nodes, Q request, Duration timeout) {
       long startNanos = System.nanoTime();
-      Map<String, Future<A>> asked = new TreeMap<>();
+      Map<String, Future<A>> pending = new TreeMap<>();
       for (String node : nodes) {
-        var task = new FutureTask<>(() -> ask(node, question));
+        var task = new FutureTask<>(() -> ask(node, request));
         Threads.light().name("relais-question").start(task);
-        asked.put(node, task);
+        pending.put(node, task);
       }
-      var answers = new TreeMap<String, A>();
+      var responses = new TreeMap<String, A>();
       var refused = new TreeMap<String, ApiException>();
       List<String> missing = new ArrayList<>();
-      asked.forEach(
-          (node, answer) -> {
+      pending.forEach(
+          (node, response) -> {
             Duration wait =
                 timeout.equals(SHORT_TIMEOUT) && late.contains(node)
                     ? UNRESPONSIVE_NODE_TIMEOUT
                     : timeout;
             long endNanos = startNanos + wait.toNanos();
             try {
-              answers.put(node, answer.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+              responses.put(node, response.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
             } catch (ExecutionException | TimeoutException e) {
               LOG.debug("{} did not respond to '{}': {}", node, name, e.toString());
               missing.add(node);
@@ -128,7 +129,7 @@ public final class NodeRpc {
               throw ApiException.unavailable("The node is stopping");
             }
           });
-      return new NodeAnswers<>(answers, refused, missing.isEmpty() ? null : missing);
+      return new NodeAnswers<>(responses, refused, missing.isEmpty() ? null : missing);
     }
   }
 
@@ -141,9 +142,9 @@ public final class NodeRpc {
   }
 
   public <Q, A> Question<Q, A> define(
-      String name, Class<Q> questionType, Class<A> answerType, Answerer<Q, A> answerer) {
-    answerers.put(name, json -> answerer.answer(reader().treeToValue(json, questionType)));
-    return new Question<>(name, answerType);
+      String name, Class<Q> requestType, Class<A> responseType, Answerer<Q, A> handler) {
+    answerers.put(name, json -> handler.answer(reader().treeToValue(json, requestType)));
+    return new Question<>(name, responseType);
   }
 
   /// Starts to answer. Call it when all questions are defined.
@@ -151,23 +152,23 @@ public final class NodeRpc {
     store.bus().answerBy(this::answer);
   }
 
-  private byte[] answer(byte[] question) {
-    Answered answer;
+  private byte[] answer(byte[] requestBytes) {
+    Answered response;
     try {
-      Asked asked = reader().forType(Asked.class).readValue(question);
-      Answerer<JsonNode, ?> answerer = answerers.get(asked.name);
-      if (answerer == null) {
+      Asked request = reader().forType(Asked.class).readValue(requestBytes);
+      Answerer<JsonNode, ?> handler = answerers.get(request.name);
+      if (handler == null) {
         throw ApiException.notFound(
-            "The node '%s' does not support '%s'".formatted(self(), asked.name));
+            "The node '%s' does not support '%s'".formatted(self(), request.name));
       }
-      answer = new Answered(null, Json.MAPPER.valueToTree(answerer.answer(asked.content)));
+      response = new Answered(null, Json.MAPPER.valueToTree(handler.answer(request.content)));
     } catch (ApiException e) {
-      answer = new Answered(e.problem(), Json.MAPPER.nullNode());
+      response = new Answered(e.problem(), Json.MAPPER.nullNode());
     } catch (Exception e) {
       LOG.error("Cannot handle a request from another node", e);
-      answer = new Answered(ApiException.internal().problem(), Json.MAPPER.nullNode());
+      response = new Answered(ApiException.internal().problem(), Json.MAPPER.nullNode());
     }
-    return Json.MAPPER.writeValueAsBytes(answer);
+    return Json.MAPPER.writeValueAsBytes(response);
   }
 
   public String self() {

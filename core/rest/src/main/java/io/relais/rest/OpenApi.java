@@ -45,12 +45,12 @@ public final class OpenApi {
     }
 
     public byte[] json() {
-      byte[] made = json;
-      if (made == null) {
-        made = Json.MAPPER.writeValueAsBytes(of(operations.all(), version));
-        json = made;
+      byte[] cached = json;
+      if (cached == null) {
+        cached = Json.MAPPER.writeValueAsBytes(of(operations.all(), version));
+        json = cached;
       }
-      return made;
+      return cached;
     }
   }
 
@@ -128,17 +128,20 @@ public final class OpenApi {
     ArrayNode parameters = to.putArray("parameters");
     Matcher values = VALUE.matcher(operation.path().text());
     while (values.find()) {
-      ObjectNode one = parameters.addObject();
-      one.put("name", values.group(1)).put("in", "path").put("required", true);
-      one.putObject("schema").put("type", "string");
+      ObjectNode parameter = parameters.addObject();
+      parameter.put("name", values.group(1)).put("in", "path").put("required", true);
+      parameter.putObject("schema").put("type", "string");
     }
     for (Operation.Query query : operation.queries()) {
-      ObjectNode one = parameters.addObject();
-      one.put("name", query.name()).put("in", "query").put("description", query.description());
+      ObjectNode parameter = parameters.addObject();
+      parameter
+          .put("name", query.name())
+          .put("in", "query")
+          .put("description", query.description());
       if (query.isRequired()) {
-        one.put("required", true);
+        parameter.put("required", true);
       }
-      one.set("schema", schema(query.type()));
+      parameter.set("schema", schema(query.type()));
     }
     if (operation.body() != null) {
       ObjectNode content = to.putObject("requestBody").put("required", true).putObject("content");
@@ -153,9 +156,9 @@ public final class OpenApi {
       }
     }
     ObjectNode responses = to.putObject("responses");
-    ObjectNode good = responses.putObject(Integer.toString(operation.status()));
-    good.put("description", operation.summary());
-    content(operation.result(), good);
+    ObjectNode success = responses.putObject(Integer.toString(operation.status()));
+    success.put("description", operation.summary());
+    content(operation.result(), success);
     responses
         .putObject("default")
         .put("description", "Error details")
@@ -254,15 +257,15 @@ public final class OpenApi {
     Map<String, Boolean> needed = new LinkedHashMap<>();
     for (RecordComponent component : record.getRecordComponents()) {
       String name = jsonName(record, component);
-      ObjectNode one = schema(component.getGenericType());
+      ObjectNode componentSchema = schema(component.getGenericType());
       boolean nullable = isNullable(component.getAnnotatedType());
-      properties.set(name, nullable ? orNull(one) : one);
+      properties.set(name, nullable ? orNull(componentSchema) : componentSchema);
       needed.put(name, !nullable);
     }
     ArrayNode required = Json.MAPPER.createArrayNode();
     needed.forEach(
-        (name, is) -> {
-          if (is) {
+        (name, isRequired) -> {
+          if (isRequired) {
             required.add(name);
           }
         });

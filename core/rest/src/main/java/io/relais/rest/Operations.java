@@ -63,8 +63,10 @@ public final class Operations {
     /// Tells the OpenAPI document that the call fails without a query parameter.
     public Draft requires(String name) {
       queries.replaceAll(
-          one ->
-              one.name().equals(name) ? new Query(name, one.type(), one.description(), true) : one);
+          query ->
+              query.name().equals(name)
+                  ? new Query(name, query.type(), query.description(), true)
+                  : query);
       return this;
     }
 
@@ -146,8 +148,8 @@ public final class Operations {
       return this;
     }
 
-    public Draft changes(Operation.Change what) {
-      change = what;
+    public Draft changes(Operation.Change changeKind) {
+      change = changeKind;
       return this;
     }
 

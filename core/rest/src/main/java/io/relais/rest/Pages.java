@@ -36,11 +36,11 @@ public final class Pages {
   /// @param found has one item more than the page if there is a next page
   /// @param id returns the ID of an item. The next page starts after the last one
   public static <S, T> Items<T> first(
-      List<S> found, Call call, Function<S, String> id, Function<S, T> told) {
+      List<S> found, Call call, Function<S, String> id, Function<S, T> mapper) {
     int limit = call.limit();
     List<S> page = found.subList(0, Math.min(limit, found.size()));
     return new Items<>(
-        page.stream().map(told).toList(),
+        page.stream().map(mapper).toList(),
         found.size() > limit ? Call.cursor(id.apply(page.getLast())) : null);
   }
 }

@@ -49,6 +49,8 @@ public final class Payloads {
         message.expiresAtMillis() == 0
             ? null
             : Math.max(0, Math.ceilDiv(message.expiresAtMillis() - logMillis, 1_000)),
-        all.userProperties().stream().map(one -> List.of(one.name(), one.value())).toList());
+        all.userProperties().stream()
+            .map(property -> List.of(property.name(), property.value()))
+            .toList());
   }
 }

@@ -22,18 +22,18 @@ public final class Times {
 
   /// Reads `now`, `-10m`, a time or date in ISO 8601, or milliseconds since 1970.
   public static Instant instant(
-      String field, @Nullable String text, Instant standard, Instant now, FieldCheck check) {
+      String field, @Nullable String text, Instant defaultValue, Instant now, FieldCheck check) {
     if (text == null) {
-      return standard;
+      return defaultValue;
     }
     Instant at = parse(text, now);
     if (at == null) {
       check.require(false, field, "is '" + text + "'; write it like 2027-01-31T12:00:00Z or -10m");
-      return standard;
+      return defaultValue;
     }
     boolean fits = !at.isBefore(Instant.EPOCH) && at.isBefore(LAST);
     check.require(fits, field, "is '" + text + "', which is out of range");
-    return fits ? at : standard;
+    return fits ? at : defaultValue;
   }
 
   private static @Nullable Instant parse(String text, Instant now) {

@@ -45,9 +45,10 @@ class JsonResponsesTest {
 
   /// `/caller/characters`
   private void answer(Exchange exchange) throws IOException {
-    String[] asked = exchange.getRequestURI().getPath().split("/", -1);
+    String[] pathParts = exchange.getRequestURI().getPath().split("/", -1);
     try {
-      answers.send(exchange, 200, asked[1], true, () -> "x".repeat(Integer.parseInt(asked[2])));
+      answers.send(
+          exchange, 200, pathParts[1], true, () -> "x".repeat(Integer.parseInt(pathParts[2])));
     } catch (ApiException e) {
       ApiRouter.fail(exchange, e);
     } catch (IOException e) {
@@ -81,8 +82,8 @@ class JsonResponsesTest {
   void who_reads_no_large_answers_gets_no_more_of_them_and_others_do() throws Exception {
     try (Socket first = ask("bob", LARGE);
         Socket second = ask("bob", LARGE)) {
-      for (Socket begun : new Socket[] {first, second}) {
-        assertThat(new String(begun.getInputStream().readNBytes(12), ISO_8859_1))
+      for (Socket socket : new Socket[] {first, second}) {
+        assertThat(new String(socket.getInputStream().readNBytes(12), ISO_8859_1))
             .isEqualTo("HTTP/1.1 200");
       }
 

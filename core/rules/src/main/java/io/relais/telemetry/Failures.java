@@ -26,26 +26,26 @@ public final class Failures {
     this.clock = clock;
   }
 
-  public void onRefused(String topic, byte[] payload, String why) {
-    add(topic, payload, "refused", why);
+  public void onRefused(String topic, byte[] payload, String detail) {
+    add(topic, payload, "refused", detail);
   }
 
   /// Relais has never had these messages.
-  public void onLost(String why) {
-    add("", new byte[0], "lost", why);
+  public void onLost(String detail) {
+    add("", new byte[0], "lost", detail);
   }
 
-  public void onSkipped(String topic, byte[] payload, String why) {
-    add(topic, payload, "skipped", why);
+  public void onSkipped(String topic, byte[] payload, String detail) {
+    add(topic, payload, "skipped", detail);
   }
 
-  private synchronized void add(String topic, byte[] payload, String reason, String why) {
+  private synchronized void add(String topic, byte[] payload, String reason, String detail) {
     if (last.size() == KEPT) {
       last.removeLast();
     }
     last.addFirst(
         RuleErrors.Unread.cut(
-            clock.instant().truncatedTo(ChronoUnit.MILLIS), topic, payload, reason, why));
+            clock.instant().truncatedTo(ChronoUnit.MILLIS), topic, payload, reason, detail));
   }
 
   /// Newest first.

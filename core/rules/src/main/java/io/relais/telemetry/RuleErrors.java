@@ -36,33 +36,33 @@ public final class RuleErrors {
   private final Map<String, Long> countedBelow = new HashMap<>(); // by reason
   private @Nullable LastError last;
 
-  public synchronized void onUnreadable(StreamBlock.Entry entry, Unreadable why) {
-    if (count(entry, why)) {
+  public synchronized void onUnreadable(StreamBlock.Entry entry, Unreadable error) {
+    if (count(entry, error)) {
       // Without the detail: it can quote the payload, and viewers see this.
-      last = LastError.now("A message could not be read (" + why.reason() + ")");
+      last = LastError.now("A message could not be read (" + error.reason() + ")");
     }
   }
 
   /// For what the rule can do on purpose, like a message that gives no point.
-  public synchronized void onNotice(StreamBlock.Entry entry, Unreadable why) {
-    var unused = count(entry, why);
+  public synchronized void onNotice(StreamBlock.Entry entry, Unreadable notice) {
+    var unused = count(entry, notice);
   }
 
-  private boolean count(StreamBlock.Entry entry, Unreadable why) {
-    if (entry.offset() < countedBelow.getOrDefault(why.reason(), 0L)) {
+  private boolean count(StreamBlock.Entry entry, Unreadable error) {
+    if (entry.offset() < countedBelow.getOrDefault(error.reason(), 0L)) {
       return false;
     }
-    countedBelow.put(why.reason(), entry.offset() + 1);
-    counts.merge(why.reason(), 1L, Long::sum);
+    countedBelow.put(error.reason(), entry.offset() + 1);
+    counts.merge(error.reason(), 1L, Long::sum);
     if (unread.size() == KEPT) {
       // A frequent reason must not push out the only example of another one.
       unread.remove(
           unread.reversed().stream()
               .filter(
-                  one ->
-                      one.reason.equals(why.reason())
+                  candidate ->
+                      candidate.reason.equals(error.reason())
                           || unread.stream()
-                                  .filter(other -> other.reason.equals(one.reason))
+                                  .filter(other -> other.reason.equals(candidate.reason))
                                   .count()
                               > 1)
               .findFirst()
@@ -73,8 +73,8 @@ public final class RuleErrors {
             Instant.ofEpochMilli(entry.arrivalMillis()),
             entry.message().topic(),
             entry.message().payload(),
-            why.reason(),
-            String.valueOf(why.getMessage())));
+            error.reason(),
+            String.valueOf(error.getMessage())));
     return true;
   }
 

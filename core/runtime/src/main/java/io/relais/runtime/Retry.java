@@ -34,8 +34,8 @@ public final class Retry {
     return problem;
   }
 
-  public void onFailure(String why) {
-    problem = why;
+  public void onFailure(String reason) {
+    problem = reason;
     failures++;
     dueNanos = clock.nanos() + backoff.pause(failures, random).toNanos();
   }

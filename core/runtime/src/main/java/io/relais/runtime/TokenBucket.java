@@ -12,10 +12,10 @@ public final class TokenBucket {
   private long savedNanos;
   private long lastNanos;
 
-  /// @param each the time in which one token is added
-  public TokenBucket(Clock clock, int burst, Duration each) {
+  /// @param refillInterval the time in which one token is added
+  public TokenBucket(Clock clock, int burst, Duration refillInterval) {
     this.clock = clock;
-    nanosPerToken = Math.max(1, each.toNanos());
+    nanosPerToken = Math.max(1, refillInterval.toNanos());
     nanosMax = nanosPerToken * burst;
     savedNanos = nanosMax;
     lastNanos = clock.nanos();

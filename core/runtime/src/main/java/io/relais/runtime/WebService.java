@@ -114,18 +114,18 @@ public final class WebService {
       int bytesMax)
       throws IOException, InterruptedException {
     try {
-      Future<HttpResponse<String>> answer =
+      Future<HttpResponse<String>> pending =
           send.apply(
               request.uri(Urls.forHttpClient(url)).header("Accept", "application/json").build(),
               LimitedBody.of(BodyHandlers.ofString(UTF_8), bytesMax));
       try {
-        HttpResponse<String> response = answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        HttpResponse<String> response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         if (response.statusCode() == 407) { // it has no body
           throw new IOException(PROXY_LOGIN);
         }
         return response;
       } finally {
-        answer.cancel(true);
+        pending.cancel(true);
       }
     } catch (ExecutionException e) {
       throw new IOException(problem(e), e.getCause());
@@ -174,8 +174,8 @@ public final class WebService {
       return Duration.ofSeconds((long) Math.ceil(Double.parseDouble(value)));
     }
     Instant now = date(headers.firstValue("Date").orElse(""));
-    Instant then = date(value);
-    return now == null || then == null ? Duration.ZERO : Duration.between(now, then);
+    Instant retryAt = date(value);
+    return now == null || retryAt == null ? Duration.ZERO : Duration.between(now, retryAt);
   }
 
   /// @return null unless it is a date of HTTP

@@ -72,40 +72,38 @@ public final class Violations {
         "is empty or contains control characters");
   }
 
-  /// Adds an error unless a number is between `least` and `most`.
-  public void range(String key, long value, long least, long most) {
+  /// Adds an error unless a number is between `min` and `max`.
+  public void range(String key, long value, long min, long max) {
     require(
-        value >= least && value <= most,
-        key,
-        "is %d; it must be %d to %d".formatted(value, least, most));
+        value >= min && value <= max, key, "is %d; it must be %d to %d".formatted(value, min, max));
   }
 
-  /// Adds an error unless a size is between `least` and `most`. All three are in bytes, and the
-  /// message shows them with units, such as `2MiB`.
-  public void size(String key, long bytes, long least, long most) {
+  /// Adds an error unless a size is between `minBytes` and `maxBytes`. All three are in bytes, and
+  /// the message shows them with units, such as `2MiB`.
+  public void size(String key, long bytes, long minBytes, long maxBytes) {
     require(
-        bytes >= least && bytes <= most,
+        bytes >= minBytes && bytes <= maxBytes,
         key,
         "is %s; it must be %s to %s"
-            .formatted(Units.size(bytes), Units.size(least), Units.size(most)));
+            .formatted(Units.size(bytes), Units.size(minBytes), Units.size(maxBytes)));
   }
 
-  /// Adds an error unless a duration is between `least` and `most`.
-  public void range(String key, Duration value, Duration least, Duration most) {
+  /// Adds an error unless a duration is between `min` and `max`.
+  public void range(String key, Duration value, Duration min, Duration max) {
     require(
-        value.compareTo(least) >= 0 && value.compareTo(most) <= 0,
+        value.compareTo(min) >= 0 && value.compareTo(max) <= 0,
         key,
         "is %s; it must be %s to %s"
-            .formatted(Units.duration(value), Units.duration(least), Units.duration(most)));
+            .formatted(Units.duration(value), Units.duration(min), Units.duration(max)));
   }
 
   /// Adds an error if a list or map has too many entries.
   ///
   /// @param key The name of the setting.
   /// @param count The actual number of entries.
-  /// @param most The maximum number of entries.
-  public void entries(String key, int count, int most) {
-    require(count <= most, key, "has %d entries, more than %d".formatted(count, most));
+  /// @param max The maximum number of entries.
+  public void entries(String key, int count, int max) {
+    require(count <= max, key, "has %d entries, more than %d".formatted(count, max));
   }
 
   /// Throws if any errors were added. Call this method after the last check.

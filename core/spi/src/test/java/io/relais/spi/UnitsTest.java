@@ -21,12 +21,12 @@ class UnitsTest {
 
   @Test
   void what_is_neither_size_nor_duration_is_refused_with_an_example() {
-    for (String wrong :
+    for (String invalid :
         new String[] {
           "", "-1", "1MB", "1.5MiB", "MiB", "99999999999999999999", "9999999999999999GiB"
         }) {
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> Units.parseSize(wrong))
+          .isThrownBy(() -> Units.parseSize(invalid))
           .withMessageStartingWith("is '");
     }
     assertThatIllegalArgumentException()

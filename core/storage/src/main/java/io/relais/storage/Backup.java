@@ -137,18 +137,18 @@ public final class Backup {
       if (head == null || !head.getName().equals(HEAD)) {
         throw new IOException("This is not a Relais backup: it does not begin with " + HEAD);
       }
-      String said = new String(zip.readNBytes(HEAD_BYTES_MAX), US_ASCII);
-      format = StoreFormat.parse(said);
+      String header = new String(zip.readNBytes(HEAD_BYTES_MAX), US_ASCII);
+      format = StoreFormat.parse(header);
       if (format.isEmpty()) {
         throw new IOException(
             "The backup has the format '%s', but this version of Relais supports '%s'"
-                .formatted(said.strip(), HEAD_TEXT.strip()));
+                .formatted(header.strip(), HEAD_TEXT.strip()));
       }
-      boolean whole = false;
+      boolean isComplete = false;
       for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
         String name = entry.getName();
         if (name.equals(END)) {
-          whole = true;
+          isComplete = true;
           break;
         }
         if (name.equals(SECRETS)) {
@@ -171,7 +171,7 @@ public final class Backup {
         }
       }
       from.transferTo(OutputStream.nullOutputStream()); // or the writer of a pipe would fail
-      if (!whole) {
+      if (!isComplete) {
         throw new IOException(INCOMPLETE);
       }
     }

@@ -41,9 +41,9 @@ public final class Births {
   /// The birth that came before a message of a stream.
   public String at(String topic, long stream, long offset) {
     String current = current(topic); // first, because it is replaced last
-    for (String one : earlier(topic).values()) {
-      if (offset < end(one, stream)) {
-        return one.substring(one.indexOf('\n') + 1);
+    for (String earlierBirth : earlier(topic).values()) {
+      if (offset < end(earlierBirth, stream)) {
+        return earlierBirth.substring(earlierBirth.indexOf('\n') + 1);
       }
     }
     return current;
@@ -56,11 +56,12 @@ public final class Births {
 
   void keep(String topic, String metrics) {
     List<StreamState> waiting =
-        streams.current().stream().filter(one -> one.passed() < one.next()).toList();
+        streams.current().stream().filter(stream -> stream.passed() < stream.next()).toList();
     earlier(topic)
         .forEach(
-            (id, one) -> {
-              if (waiting.stream().allMatch(stream -> stream.passed() >= end(one, stream.id()))) {
+            (id, earlierBirth) -> {
+              if (waiting.stream()
+                  .allMatch(stream -> stream.passed() >= end(earlierBirth, stream.id()))) {
                 drop(id);
               }
             });
@@ -78,7 +79,7 @@ public final class Births {
   private boolean keepEarlier(String topic, String metrics, List<StreamState> waiting) {
     String ends =
         waiting.stream()
-            .map(one -> " " + one.id() + "=" + one.next())
+            .map(stream -> " " + stream.id() + "=" + stream.next())
             .collect(Collectors.joining("", "", " \n"));
     SortedMap<String, String> earlier = earlier(topic);
     return earlier.size() < EARLIER_MAX

@@ -129,7 +129,10 @@ public final class CommandCodec {
         list(
             to,
             c.entries(),
-            (out, one) -> out.u8(one.sequence()).sized(one.clientId()).variable(one.epoch()));
+            (out, assignment) ->
+                out.u8(assignment.sequence())
+                    .sized(assignment.clientId())
+                    .variable(assignment.epoch()));
       }
       case Command.RemoveShared c -> {
         filter(to.u1(REMOVE_SHARED), c.filter());
@@ -215,7 +218,7 @@ public final class CommandCodec {
           list(
               to.u1(TRIM_REPLAY_STREAMS).variable(c.bytesMax()),
               c.cutoffs(),
-              (out, one) -> out.u8(one.stream()).variable(one.oldestMillis()));
+              (out, cutoff) -> out.u8(cutoff.stream()).variable(cutoff.oldestMillis()));
       case Command.Together c -> list(to.u1(TOGETHER), c.changes(), CommandCodec::write);
       case Command.Evict c -> to.u1(EVICT).sized(c.mountPoint()).variable(c.bytes());
       case Command.QueueFor c ->
@@ -225,7 +228,8 @@ public final class CommandCodec {
         list(
             to,
             c.messages(),
-            (out, one) -> Records.writeMessage(out.variable(one.offset()), one.message()));
+            (out, replayed) ->
+                Records.writeMessage(out.variable(replayed.offset()), replayed.message()));
         to.u8(c.next().stream()).variable(c.next().offset()).variable(c.next().sinceMillis());
       }
       case Command.Fire unused ->
@@ -272,7 +276,10 @@ public final class CommandCodec {
           new Command.AssignShared(
               group(from),
               from.variable(),
-              list(from, one -> new Command.Assignment(one.u8(), one.string(), one.variable())));
+              list(
+                  from,
+                  reader ->
+                      new Command.Assignment(reader.u8(), reader.string(), reader.variable())));
       case REMOVE_SHARED -> new Command.RemoveShared(group(from), from.variable(), numbers(from));
       case PUT_BACK -> new Command.PutBack(group(from), list(from, Records::readMessage));
       case END_SHARED -> new Command.EndShared(group(from), from.variable(), from.u8());
@@ -300,13 +307,16 @@ public final class CommandCodec {
           new Command.WantReplayStreams(from.string(), list(from, CommandCodec::wantedStream));
       case TRIM_REPLAY_STREAMS ->
           new Command.TrimReplayStreams(
-              from.variable(), list(from, one -> new Command.Cutoff(one.u8(), one.variable())));
+              from.variable(),
+              list(from, reader -> new Command.Cutoff(reader.u8(), reader.variable())));
       case ADVANCE_REPLAY ->
           new Command.AdvanceReplay(
               from.string(),
               from.variable(),
               filterOf(Kind.REPLAY, from),
-              list(from, one -> new Command.Replayed(one.variable(), Records.readMessage(one))),
+              list(
+                  from,
+                  reader -> new Command.Replayed(reader.variable(), Records.readMessage(reader))),
               new ReplayPosition(from.u8(), from.variable(), from.variable()));
       case TOGETHER -> new Command.Together(list(from, CommandCodec::read));
       case EVICT -> new Command.Evict(from.string(), from.variable());
@@ -346,17 +356,17 @@ public final class CommandCodec {
   // ---- commands of several fields
 
   private static void append(ByteWriter to, Command.Append c) {
-    String by = c.clientId();
-    boolean isPublisher = by != null && by.equals(c.message().publisher());
+    String clientId = c.clientId();
+    boolean isPublisher = clientId != null && clientId.equals(c.message().publisher());
     to.u1(
-        (isPublisher ? BY_PUBLISHER : by != null ? BY_OTHER : 0)
+        (isPublisher ? BY_PUBLISHER : clientId != null ? BY_OTHER : 0)
             | (c.receivedId() != 0 ? HAS_ID : 0)
             | (c.served().isEmpty() ? 0 : HAS_SERVED)
             | (c.arrivalMillis() == 0 ? 0 : HAS_ARRIVAL));
     Records.writeMessage(to, c.message());
     to.variable(c.epoch());
-    if (by != null && !isPublisher) {
-      to.sized(by);
+    if (clientId != null && !isPublisher) {
+      to.sized(clientId);
     }
     if (c.receivedId() != 0) {
       to.u2(c.receivedId());
@@ -379,14 +389,14 @@ public final class CommandCodec {
     int flags = from.u1();
     Message message = Records.readMessage(from);
     long epoch = from.variable();
-    String by =
+    String clientId =
         (flags & BY_PUBLISHER) != 0
             ? message.publisher()
             : (flags & BY_OTHER) != 0 ? from.string() : null;
     int receivedId = (flags & HAS_ID) != 0 ? from.u2() : 0;
     return new Command.Append(
         message,
-        by,
+        clientId,
         epoch,
         receivedId,
         (flags & HAS_SERVED) != 0
@@ -534,8 +544,8 @@ public final class CommandCodec {
 
   private static <T> void list(ByteWriter to, List<T> items, BiConsumer<ByteWriter, T> item) {
     to.variable(items.size());
-    for (T one : items) {
-      item.accept(to, one);
+    for (T element : items) {
+      item.accept(to, element);
     }
   }
 

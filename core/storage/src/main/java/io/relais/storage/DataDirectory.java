@@ -142,10 +142,10 @@ public final class DataDirectory implements AutoCloseable {
     return format(path) > StoreFormat.OLDEST;
   }
 
-  /// @param instead what the user can do if it is in use
-  private static DataDirectory open(Path path, TableEngine engine, String instead)
+  /// @param advice what the user can do if it is in use
+  private static DataDirectory open(Path path, TableEngine engine, String advice)
       throws IOException {
-    FileChannel channel = lock(path, instead);
+    FileChannel channel = lock(path, advice);
     String notice;
     try {
       if (Files.exists(path.resolve(IMPORTING))) {
@@ -274,7 +274,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static FileChannel lock(Path path, String instead) throws IOException {
+  private static FileChannel lock(Path path, String advice) throws IOException {
     Path file = path.resolve(LOCK);
     FileChannel channel =
         PrivateFiles.open(
@@ -290,7 +290,7 @@ public final class DataDirectory implements AutoCloseable {
       }
     } catch (OverlappingFileLockException e) {
       channel.close();
-      throw new IOException(inUse(path, "this process", instead), e);
+      throw new IOException(inUse(path, "this process", advice), e);
     } catch (IOException e) {
       channel.close();
       throw new IOException(
@@ -301,12 +301,12 @@ public final class DataDirectory implements AutoCloseable {
     String holder = Files.readString(file).strip();
     channel.close();
     String by = holder.isEmpty() ? "another process" : "process " + holder;
-    throw new IOException(inUse(path, by, instead));
+    throw new IOException(inUse(path, by, advice));
   }
 
-  private static String inUse(Path path, String by, String instead) {
+  private static String inUse(Path path, String by, String advice) {
     return "The data directory %s is in use by %s; %s"
-        .formatted(path.toAbsolutePath().normalize(), by, instead);
+        .formatted(path.toAbsolutePath().normalize(), by, advice);
   }
 
   /// Reads the format, and finishes a migration whose tables were complete.
@@ -321,18 +321,18 @@ public final class DataDirectory implements AutoCloseable {
       PrivateFiles.write(file, StoreFormat.line(StoreFormat.OLDEST)); // see #raiseFormat
       return StoreFormat.OLDEST;
     }
-    String said = Files.size(file) > FORMAT_BYTES_MAX ? "?" : Files.readString(file);
-    if (said.equals(REPLACING)) {
+    String content = Files.size(file) > FORMAT_BYTES_MAX ? "?" : Files.readString(file);
+    if (content.equals(REPLACING)) {
       finishMigration(path);
       return StoreFormat.OLDEST;
     }
-    OptionalInt format = StoreFormat.parse(said);
+    OptionalInt format = StoreFormat.parse(content);
     if (format.isEmpty()) {
       throw new IOException(
           "The data directory %s has the format '%s', but this version of Relais supports '%s'; start it with the version that wrote it"
               .formatted(
                   path.toAbsolutePath().normalize(),
-                  said.strip(),
+                  content.strip(),
                   StoreFormat.line(FORMAT).strip()));
     }
     return format.getAsInt();

@@ -60,12 +60,12 @@ final class DelayedMessages {
     if (receiver != null && receiver.hasReceived(c.receivedId())) {
       return Outcome.Appended.DUPLICATE; // [MQTT-4.3.3-10]
     }
-    int most = usage.limits().delayedMessages();
-    if (count >= most || !usage.hasRoomFor(c.message())) {
+    int maxMessages = usage.limits().delayedMessages();
+    if (count >= maxMessages || !usage.hasRoomFor(c.message())) {
       return new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.STORE_FULL,
-          "The limit of " + most + " delayed messages, or the byte limit, is reached");
+          "The limit of " + maxMessages + " delayed messages, or the byte limit, is reached");
     }
     if (receiver != null) {
       sessions.receive(receiver, c.receivedId());

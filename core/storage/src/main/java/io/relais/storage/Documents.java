@@ -73,9 +73,9 @@ public final class Documents {
 
   /// A live view of a collection, sorted by ID.
   public NavigableMap<String, String> all(String collection) {
-    NavigableMap<String, String> there = collections.get(collection);
+    NavigableMap<String, String> documents = collections.get(collection);
     return Collections.unmodifiableNavigableMap(
-        there == null ? new ConcurrentSkipListMap<>() : there);
+        documents == null ? new ConcurrentSkipListMap<>() : documents);
   }
 
   /// The names of the collections.
@@ -112,8 +112,8 @@ public final class Documents {
     if (before != null && c.isNew()) {
       return new Outcome.Found(true);
     }
-    long more = bytes(c.id(), c.content()) - bytes(c.id(), before);
-    if (more > 0 && Math.ceilDiv(bytes(c.collection()) + more, shares) > collectionBytesMax) {
+    long growth = bytes(c.id(), c.content()) - bytes(c.id(), before);
+    if (growth > 0 && Math.ceilDiv(bytes(c.collection()) + growth, shares) > collectionBytesMax) {
       return Usage.noMemoryFor("documents in '" + c.collection() + "'");
     }
     keep(c.collection(), c.id(), c.content());
@@ -144,8 +144,8 @@ public final class Documents {
   }
 
   Outcome drop(Command.DropDocument c) {
-    Map<String, String> there = collections.get(c.collection());
-    String before = there == null ? null : there.remove(c.id());
+    Map<String, String> documents = collections.get(c.collection());
+    String before = documents == null ? null : documents.remove(c.id());
     if (before == null) {
       return new Outcome.Found(false);
     }

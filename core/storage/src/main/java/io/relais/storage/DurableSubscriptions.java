@@ -43,10 +43,10 @@ public final class DurableSubscriptions {
       return byClient.size() + (exclusiveClient == null ? 0 : 1);
     }
 
-    void forEach(BiConsumer<String, StoredSubscription> each) {
-      byClient.forEach(each);
+    void forEach(BiConsumer<String, StoredSubscription> action) {
+      byClient.forEach(action);
       if (exclusiveClient != null && exclusive != null) {
-        each.accept(exclusiveClient, exclusive);
+        action.accept(exclusiveClient, exclusive);
       }
     }
   }
@@ -93,9 +93,9 @@ public final class DurableSubscriptions {
 
   /// The highest QoS of the matching subscriptions; -1 if there are none. Any thread.
   public int qosMax(String topic) {
-    int[] most = {-1};
-    tree.match(topic, leaf -> most[0] = Math.max(most[0], leaf.qosMax));
-    return most[0];
+    int[] highestQos = {-1};
+    tree.match(topic, leaf -> highestQos[0] = Math.max(highestQos[0], leaf.qosMax));
+    return highestQos[0];
   }
 
   /// Visits all filters with their number of persistent sessions, in no particular order. The
@@ -195,12 +195,12 @@ public final class DurableSubscriptions {
     return found;
   }
 
-  private static List<StoredStream> joined(List<StoredStream> one, List<StoredStream> other) {
-    if (one.isEmpty() || other.isEmpty()) {
-      return one.isEmpty() ? other : one;
+  private static List<StoredStream> joined(List<StoredStream> first, List<StoredStream> second) {
+    if (first.isEmpty() || second.isEmpty()) {
+      return first.isEmpty() ? second : first;
     }
-    List<StoredStream> both = new ArrayList<>(one);
-    both.addAll(other);
+    List<StoredStream> both = new ArrayList<>(first);
+    both.addAll(second);
     return both;
   }
 
@@ -213,7 +213,7 @@ public final class DurableSubscriptions {
 
   void remove(String filter, StoredStream stream) {
     Leaf leaf = requireNonNull(tree.get(filter));
-    leaf.streams = leaf.streams.stream().filter(one -> one != stream).toList();
+    leaf.streams = leaf.streams.stream().filter(candidate -> candidate != stream).toList();
     streamCount.decrementAndGet();
     if (leaf.isEmpty()) {
       tree.remove(filter);
@@ -278,19 +278,19 @@ public final class DurableSubscriptions {
 
   /// Adds the leaf to the tree again if its `qosMax` has changed, because this changes the version.
   private void refresh(String filter, Leaf leaf) {
-    int most = qosMax(leaf);
-    if (most != leaf.qosMax) {
-      leaf.qosMax = most;
+    int highestQos = qosMax(leaf);
+    if (highestQos != leaf.qosMax) {
+      leaf.qosMax = highestQos;
       tree.put(filter, leaf);
     }
   }
 
   private static int qosMax(Leaf leaf) {
-    int most = leaf.exclusive == null ? -1 : leaf.exclusive.qos();
+    int highestQos = leaf.exclusive == null ? -1 : leaf.exclusive.qos();
     for (SharedQueue queue : leaf.queues.values()) {
-      most = Math.max(most, queue.qosMax);
+      highestQos = Math.max(highestQos, queue.qosMax);
     }
-    return Math.max(most, leaf.byClient.qosMax());
+    return Math.max(highestQos, leaf.byClient.qosMax());
   }
 
   private List<Leaf> leaves(String topic) {

@@ -17,12 +17,12 @@ final class Eviction {
   private long freedBytes;
   private int dropped;
 
-  /// @param relief is run after each entry that was dropped
-  Eviction(Sessions sessions, Queues queues, Effects effects, Runnable relief) {
+  /// @param afterDrop is run after each entry that was dropped
+  Eviction(Sessions sessions, Queues queues, Effects effects, Runnable afterDrop) {
     this.sessions = sessions;
     this.queues = queues;
     this.effects = effects;
-    this.relief = relief;
+    this.relief = afterDrop;
   }
 
   Outcome apply(Command.Evict c) {

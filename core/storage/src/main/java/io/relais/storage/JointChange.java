@@ -29,9 +29,9 @@ final class JointChange {
     if (!users.hasRoomFor(growthOfUsers)) {
       return Usage.noMemoryFor("users");
     }
-    for (Map.Entry<String, Long> one : growthByCollection.entrySet()) {
-      if (documents.bytes(one.getKey()) + one.getValue() > documents.collectionBytesMax()) {
-        return Usage.noMemoryFor("documents in '" + one.getKey() + "'");
+    for (Map.Entry<String, Long> growth : growthByCollection.entrySet()) {
+      if (documents.bytes(growth.getKey()) + growth.getValue() > documents.collectionBytesMax()) {
+        return Usage.noMemoryFor("documents in '" + growth.getKey() + "'");
       }
     }
     steps.forEach(Runnable::run);
@@ -62,9 +62,9 @@ final class JointChange {
   /// Counts the new content, and returns the old one.
   private @Nullable String replaced(String collection, String id, String content) {
     String before = documents.get(collection, id);
-    long more = Documents.bytes(id, content) - Documents.bytes(id, before);
-    if (more > 0) {
-      growthByCollection.merge(collection, more, Long::sum);
+    long growth = Documents.bytes(id, content) - Documents.bytes(id, before);
+    if (growth > 0) {
+      growthByCollection.merge(collection, growth, Long::sum);
     }
     return before;
   }

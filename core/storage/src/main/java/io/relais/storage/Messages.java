@@ -28,7 +28,7 @@ final class Messages {
   private final Runnable relief;
   private long publishedBytes;
 
-  /// @param relief is run after each entry that was dropped
+  /// @param memoryRelief is run after each entry that was dropped
   Messages(
       Usage usage,
       MessagePool pool,
@@ -40,7 +40,7 @@ final class Messages {
       Streams replayStreams,
       WillTopics willTopics,
       Effects effects,
-      Runnable relief) {
+      Runnable memoryRelief) {
     this.usage = usage;
     this.pool = pool;
     this.queues = queues;
@@ -51,7 +51,7 @@ final class Messages {
     this.replayStreams = replayStreams;
     this.willTopics = willTopics;
     this.effects = effects;
-    this.relief = relief;
+    this.relief = memoryRelief;
   }
 
   Outcome append(Command.Append c) {
@@ -196,12 +196,12 @@ final class Messages {
     return served.isEmpty() || groups.isEmpty()
         ? groups
         : groups.stream()
-            .filter(group -> served.stream().noneMatch(one -> one.isChosenFor(group.filter)))
+            .filter(group -> served.stream().noneMatch(choice -> choice.isChosenFor(group.filter)))
             .toList();
   }
 
-  private static <T> List<T> sorted(List<T> all, Function<T, String> by) {
-    return all.stream().sorted(Comparator.comparing(by)).toList();
+  private static <T> List<T> sorted(List<T> all, Function<T, String> sortKey) {
+    return all.stream().sorted(Comparator.comparing(sortKey)).toList();
   }
 
   private static List<SubscriptionFilter> filters(List<SharedQueue> groups) {

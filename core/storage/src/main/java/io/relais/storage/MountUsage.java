@@ -50,15 +50,15 @@ public final class MountUsage {
 
   public int connectedBesides(String node) {
     return clientsByNode.entrySet().stream()
-        .filter(one -> !one.getKey().equals(node))
+        .filter(entry -> !entry.getKey().equals(node))
         .mapToInt(Map.Entry::getValue)
         .sum();
   }
 
-  void add(long more, boolean isOfOfflineSession) {
-    bytes.addAndGet(more);
+  void add(long deltaBytes, boolean isOfOfflineSession) {
+    bytes.addAndGet(deltaBytes);
     if (isOfOfflineSession) {
-      offlineBytes.addAndGet(more);
+      offlineBytes.addAndGet(deltaBytes);
     }
   }
 

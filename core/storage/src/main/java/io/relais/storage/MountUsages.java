@@ -36,10 +36,10 @@ final class MountUsages {
   }
 
   /// For a retained or delayed message.
-  void onBytes(String topic, long more) {
+  void onBytes(String topic, long deltaBytes) {
     MountUsage usage = Mount.find(byPrefix, topic);
     if (usage != null) {
-      usage.add(more, false);
+      usage.add(deltaBytes, false);
     }
   }
 }

@@ -15,10 +15,10 @@ public record OwnMatch(int qos, int[] ids) {
     List<StoredSubscription> found =
         all.stream()
             .filter(
-                one ->
-                    !one.filter().isShared()
-                        && one.filter().kind() != SubscriptionFilter.Kind.REPLAY
-                        && Topics.matches(one.filter().filter(), message.topic()))
+                subscription ->
+                    !subscription.filter().isShared()
+                        && subscription.filter().kind() != SubscriptionFilter.Kind.REPLAY
+                        && Topics.matches(subscription.filter().filter(), message.topic()))
             .toList();
     return found.isEmpty()
         ? null

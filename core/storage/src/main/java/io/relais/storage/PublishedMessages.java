@@ -36,16 +36,16 @@ public final class PublishedMessages {
         .withCorrelationData(properties.binary(Property.CORRELATION_DATA))
         .withUserProperties(
             properties.userProperties().stream()
-                .map(one -> new UserProperty(one.name(), one.value()))
+                .map(property -> new UserProperty(property.name(), property.value()))
                 .toList());
   }
 
-  /// @param before the message that it was made of, which gives its publisher, and its expiry if it
-  ///   has none; null: none
+  /// @param original the message that it was made of, which gives its publisher, and its expiry if
+  ///   it has none; null: none
   /// @throws IllegalArgumentException if MQTT cannot carry it, or its payload is too large
   public static Message fromSpi(
       io.relais.spi.Message message,
-      @Nullable Message before,
+      @Nullable Message original,
       int payloadBytesMax,
       long nowMillis) {
     requireTopic("topic", message.topic());
@@ -58,14 +58,14 @@ public final class PublishedMessages {
     Properties.Builder properties = Properties.builder();
     if (message.isUtf8()
         && !Arrays.equals(payload, message.text().getBytes(UTF_8))
-        && (before == null || !Arrays.equals(payload, before.payload()))) {
+        && (original == null || !Arrays.equals(payload, original.payload()))) {
       throw new IllegalArgumentException("The payload is marked as UTF-8, but is not valid UTF-8");
     }
     Duration expiry = message.expiry();
     if (message.isUtf8()
-        || before != null
-            && Arrays.equals(payload, before.payload())
-            && PacketDecoder.trustedProperties(before.properties())
+        || original != null
+            && Arrays.equals(payload, original.payload())
+            && PacketDecoder.trustedProperties(original.properties())
                     .intValue(Property.PAYLOAD_FORMAT_INDICATOR, 0)
                 == 1) {
       properties.add(Property.PAYLOAD_FORMAT_INDICATOR, 1);
@@ -79,8 +79,8 @@ public final class PublishedMessages {
         message.retain(),
         expiry != null
             ? nowMillis + expiry.toMillis()
-            : before == null ? 0 : before.expiresAtMillis(),
-        before == null ? null : before.publisher());
+            : original == null ? 0 : original.expiresAtMillis(),
+        original == null ? null : original.publisher());
   }
 
   private static byte[] encode(io.relais.spi.Message message, Properties.Builder properties) {
@@ -101,9 +101,9 @@ public final class PublishedMessages {
       bytes += correlation.length;
       properties.add(Property.CORRELATION_DATA, correlation);
     }
-    for (UserProperty one : message.userProperties()) {
-      bytes += textBytes(one.name()) + textBytes(one.value());
-      properties.addUser(one.name(), one.value());
+    for (UserProperty property : message.userProperties()) {
+      bytes += textBytes(property.name()) + textBytes(property.value());
+      properties.addUser(property.name(), property.value());
     }
     if (bytes > PROPERTY_BYTES_MAX) {
       throw new IllegalArgumentException(
@@ -112,10 +112,10 @@ public final class PublishedMessages {
     return PacketEncoder.properties(properties.build());
   }
 
-  private static void requireTopic(String what, String topic) {
+  private static void requireTopic(String label, String topic) {
     String problem = Topics.problemWithName(topic);
     if (problem != null) {
-      throw new IllegalArgumentException("The %s is invalid: %s".formatted(what, problem));
+      throw new IllegalArgumentException("The %s is invalid: %s".formatted(label, problem));
     }
   }
 

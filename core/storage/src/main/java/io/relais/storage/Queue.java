@@ -284,10 +284,10 @@ public final class Queue {
     return otherPacketIds == null ? Set.of() : otherPacketIds.keySet();
   }
 
-  private void addBytes(long more) {
-    bytes += more;
+  private void addBytes(long deltaBytes) {
+    bytes += deltaBytes;
     if (tenant != null) {
-      tenant.add(more, isOfOfflineSession);
+      tenant.add(deltaBytes, isOfOfflineSession);
     }
   }
 

@@ -359,9 +359,9 @@ public final class Queues {
   }
 
   private QueueEntry entry(
-      Queue queue, long sequence, Records.EntryHead head, ByteReader behindHead) {
+      Queue queue, long sequence, Records.EntryHead head, ByteReader afterHead) {
     Message message =
-        head.pooledId() == 0 ? Records.readMessage(behindHead) : pool.read(head.pooledId());
+        head.pooledId() == 0 ? Records.readMessage(afterHead) : pool.read(head.pooledId());
     queue.noteNear(sequence, head.messageBytes() + QueueEntry.OVERHEAD_BYTES, head.pooledId());
     return new QueueEntry(
         sequence,

@@ -24,14 +24,14 @@ final class Restoration {
 
   /// Passes each record of a table on, in the order of the keys.
   ///
-  /// @param what the records are, for the progress
-  void each(char table, String what, BiConsumer<byte[], byte[]> record) {
+  /// @param label the records are, for the progress
+  void each(char table, String label, BiConsumer<byte[], byte[]> record) {
     int count = 0;
     try (Cursor cursor = tables.cursor(Keys.first(table), Keys.behind(table))) {
       for (; cursor.isValid(); cursor.next()) {
         record.accept(cursor.key(), cursor.value());
         if (++count % TOLD_EACH == 0) {
-          progress.accept(count + " " + what);
+          progress.accept(count + " " + label);
         }
       }
     }

@@ -210,18 +210,18 @@ public final class RetainedMessages {
     addBytes(topic, -before.bytes);
   }
 
-  private void addBytes(String topic, int more) {
-    bytes += more;
-    usage.mounts.onBytes(topic, more);
+  private void addBytes(String topic, int deltaBytes) {
+    bytes += deltaBytes;
+    usage.mounts.onBytes(topic, deltaBytes);
   }
 
   void countFor(MountUsages mounts) {
     for (String prefix : mounts.byPrefix.keySet()) {
       for (String beginning : List.of(prefix, Mount.RESERVED + prefix)) {
         byte[] from = Keys.retained(batch.key, beginning.getBytes(UTF_8)).copy();
-        byte[] behind = from.clone();
-        behind[behind.length - 1]++;
-        try (Cursor cursor = batch.cursor(from, behind)) {
+        byte[] endKey = from.clone();
+        endKey[endKey.length - 1]++;
+        try (Cursor cursor = batch.cursor(from, endKey)) {
           for (; cursor.isValid(); cursor.next()) {
             mounts.onBytes(prefix, decodeHeld(cursor.value()).bytes);
           }
@@ -248,19 +248,19 @@ public final class RetainedMessages {
   }
 
   private Page match(String filter, @Nullable String after, Room room) {
-    var wanted = RetainedFilter.of(filter);
+    var keyFilter = RetainedFilter.of(filter);
     List<Found> found = new ArrayList<>();
     byte[] from =
         after == null
-            ? wanted.first()
+            ? keyFilter.first()
             : Keys.retained(batch.key, after.getBytes(UTF_8)).u1(0).copy();
     // With a 0 at the end, this finds the first subtopic, or else the next topic.
     // The cursor ends after the last key that can match, because there may be many deleted keys
     // after it.
-    try (Cursor cursor = batch.cursor(from, wanted.behind())) {
+    try (Cursor cursor = batch.cursor(from, keyFilter.behind())) {
       while (cursor.isValid()) {
         byte[] key = cursor.key();
-        byte[] seekKey = wanted.match(key);
+        byte[] seekKey = keyFilter.match(key);
         if (seekKey == RetainedFilter.END) {
           return new Page(found, null);
         }

@@ -39,9 +39,9 @@ final class Schedule {
     firstMillis = Math.min(firstMillis, lowest);
   }
 
-  void add(long atMillis, long number, Due what) {
+  void add(long atMillis, long number, Due event) {
     Keys.pair(batch.key, Keys.DUE, atMillis, number);
-    Records.writeDue(batch.value.clear(), what);
+    Records.writeDue(batch.value.clear(), event);
     batch.put();
     firstMillis = Math.min(firstMillis, atMillis);
     lowest = Math.min(lowest, atMillis);
@@ -54,7 +54,7 @@ final class Schedule {
 
   /// Finds what is due. Call it at the start of a batch, because it does not see changes of the
   /// batch.
-  List<Due> due(long nowMillis, int most) {
+  List<Due> due(long nowMillis, int maxEvents) {
     if (firstMillis > nowMillis) {
       return List.of();
     }
@@ -67,7 +67,7 @@ final class Schedule {
         if (found.isEmpty()) {
           lowest = at;
         }
-        if (at > nowMillis || found.size() == most) {
+        if (at > nowMillis || found.size() == maxEvents) {
           firstMillis = at;
           return found;
         }

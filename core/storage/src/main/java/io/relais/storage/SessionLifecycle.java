@@ -299,9 +299,9 @@ final class SessionLifecycle {
 
   // ---- what is due
 
-  private StoredSession.At schedule(long delayMillis, Due what) {
+  private StoredSession.At schedule(long delayMillis, Due event) {
     var at = new StoredSession.At(progress.nowMillis() + delayMillis, progress.newNumber());
-    schedule.add(at.millis(), at.number(), what);
+    schedule.add(at.millis(), at.number(), event);
     return at;
   }
 

@@ -30,7 +30,7 @@ final class SharedQueues {
   private final Map<String, SharedQueue> named = new TreeMap<>(); // by filter
   private final Map<Long, SharedQueue> all = new TreeMap<>(); // by ID
 
-  /// @param relief is run after each entry that has returned
+  /// @param memoryRelief is run after each entry that has returned
   SharedQueues(
       Batch batch,
       Progress progress,
@@ -39,7 +39,7 @@ final class SharedQueues {
       Sessions sessions,
       DurableSubscriptions subscriptions,
       Effects effects,
-      Runnable relief) {
+      Runnable memoryRelief) {
     this.batch = batch;
     this.progress = progress;
     this.usage = usage;
@@ -47,7 +47,7 @@ final class SharedQueues {
     this.sessions = sessions;
     this.subscriptions = subscriptions;
     this.effects = effects;
-    this.relief = relief;
+    this.relief = memoryRelief;
   }
 
   /// Restores the queues. Members join when their subscriptions are restored.
@@ -123,7 +123,7 @@ final class SharedQueues {
 
   List<KeptQueue> named() {
     return named.values().stream()
-        .map(one -> new KeptQueue(one.filter, one.queue.count(), one.queue.bytes()))
+        .map(group -> new KeptQueue(group.filter, group.queue.count(), group.queue.bytes()))
         .toList();
   }
 
@@ -177,17 +177,17 @@ final class SharedQueues {
   /// Named queues first, then the oldest groups.
   List<KeptState.Depth> depths(int limit) {
     return Stream.concat(
-            named.values().stream(), all.values().stream().filter(one -> !one.isNamed()))
+            named.values().stream(), all.values().stream().filter(group -> !group.isNamed()))
         .limit(limit)
         .map(
-            one ->
+            group ->
                 new KeptState.Depth(
-                    one.filter,
-                    one.queue.id,
-                    one.queue.count(),
-                    one.queue.bytes(),
-                    one.queue.head(),
-                    one.queue.next()))
+                    group.filter,
+                    group.queue.id,
+                    group.queue.count(),
+                    group.queue.bytes(),
+                    group.queue.head(),
+                    group.queue.next()))
         .toList();
   }
 

@@ -275,8 +275,8 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   /// @return false if this has changed since it was scheduled
-  private boolean fire(Due what) {
-    return switch (what) {
+  private boolean fire(Due event) {
+    return switch (event) {
       case Due.WillDue due -> lifecycle.publishWill(due);
       case Due.SessionExpired due -> lifecycle.expire(due);
       case Due.DelayedDue due -> delayed.publish(due);
@@ -390,8 +390,8 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   /// What is due at a log time. [Command.Fire] does it. Call this at the start of a batch.
-  public List<Due> due(long logTimeMillis, int most) {
-    return schedule.due(logTimeMillis, most);
+  public List<Due> due(long logTimeMillis, int maxEvents) {
+    return schedule.due(logTimeMillis, maxEvents);
   }
 
   /// Must be called if not everything from [#due] was done. The next call of [#due] then returns

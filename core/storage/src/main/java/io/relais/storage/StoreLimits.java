@@ -65,7 +65,7 @@ public record StoreLimits(
     return of(
         i -> {
           LongSummaryStatistics theirs =
-              all.stream().mapToLong(one -> one.number(i)).summaryStatistics();
+              all.stream().mapToLong(limits -> limits.number(i)).summaryStatistics();
           return i == HEAP || theirs.getMin() == theirs.getMax() ? theirs.getMin() : number(i);
         });
   }

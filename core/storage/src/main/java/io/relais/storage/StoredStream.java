@@ -95,7 +95,7 @@ public final class StoredStream {
     var fresh = new Position(start, start, 0, 0, 0, 0);
     wanted.values().stream()
         .flatMap(List::stream)
-        .forEach(one -> all.put(one, followers.getOrDefault(one, fresh)));
+        .forEach(follower -> all.put(follower, followers.getOrDefault(follower, fresh)));
     followers = all;
   }
 

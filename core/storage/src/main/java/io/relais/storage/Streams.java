@@ -90,9 +90,9 @@ public final class Streams {
     return bytesMax / Math.max(1, published.size());
   }
 
-  /// @param quick runs on the applier's thread after each batch that has changed a stream
-  public void whenChanged(Runnable quick) {
-    listener = quick;
+  /// @param callback runs on the applier's thread after each batch that has changed a stream
+  public void whenChanged(Runnable callback) {
+    listener = callback;
   }
 
   void restore(Restoration from) {
@@ -120,26 +120,26 @@ public final class Streams {
 
   Outcome want(String node, List<Command.WantedStream> streams) {
     Map<String, Command.WantedStream> left = new TreeMap<>();
-    streams.forEach(one -> left.put(one.name(), one));
+    streams.forEach(request -> left.put(request.name(), request));
     for (StoredStream stream : byId.values()) {
       if (stream.hasEnded()) {
         continue;
       }
-      Command.WantedStream wanted = left.remove(stream.name);
-      List<String> followers = wanted == null ? List.of() : wanted.followers();
+      Command.WantedStream request = left.remove(stream.name);
+      List<String> followers = request == null ? List.of() : request.followers();
       if (stream.isWanted(node, followers)
-          && (wanted == null || wanted.filter().equals(stream.filter))) {
+          && (request == null || request.filter().equals(stream.filter))) {
         continue;
       }
       stream.want(node, followers);
       changed.add(stream);
       List<String> before = stream.filters();
-      if (wanted != null && !stream.hasEnded()) {
-        stream.filter = wanted.filter();
+      if (request != null && !stream.hasEnded()) {
+        stream.filter = request.filter();
       }
       resubscribe(stream, before);
     }
-    left.values().forEach(wanted -> create(node, wanted));
+    left.values().forEach(request -> create(node, request));
     return Outcome.DONE;
   }
 
@@ -147,23 +147,25 @@ public final class Streams {
     List<String> now = stream.hasEnded() ? List.of() : stream.filters();
     // In this order, so that loops always find a topic that matches both.
     now.stream()
-        .filter(one -> !before.contains(one))
-        .forEach(one -> subscriptions.put(one, stream));
+        .filter(filter -> !before.contains(filter))
+        .forEach(filter -> subscriptions.put(filter, stream));
     before.stream()
-        .filter(one -> !now.contains(one))
-        .forEach(one -> subscriptions.remove(one, stream));
+        .filter(filter -> !now.contains(filter))
+        .forEach(filter -> subscriptions.remove(filter, stream));
   }
 
-  private void create(String node, Command.WantedStream wanted) {
-    if (wanted.id() <= LIMIT_ID || byId.containsKey(wanted.id()) || wanted.followers().isEmpty()) {
+  private void create(String node, Command.WantedStream request) {
+    if (request.id() <= LIMIT_ID
+        || byId.containsKey(request.id())
+        || request.followers().isEmpty()) {
       return;
     }
     var stream =
         new StoredStream(
             batch,
             new StreamState(
-                wanted.id(), wanted.name(), wanted.filter(), 0, 0, 0, 0, Map.of(), Map.of()));
-    stream.want(node, wanted.followers());
+                request.id(), request.name(), request.filter(), 0, 0, 0, 0, Map.of(), Map.of()));
+    stream.want(node, request.followers());
     byId.put(stream.id, stream);
     resubscribe(stream, List.of());
     changed.add(stream);
@@ -195,7 +197,10 @@ public final class Streams {
 
   /// Unlike [#all], this includes the changes of the current batch.
   List<StreamState> current() {
-    return byId.values().stream().filter(one -> !one.hasEnded()).map(StoredStream::state).toList();
+    return byId.values().stream()
+        .filter(stream -> !stream.hasEnded())
+        .map(StoredStream::state)
+        .toList();
   }
 
   boolean isAt(long id, String follower, long offset) {
@@ -227,7 +232,7 @@ public final class Streams {
 
   Outcome trim(Command.TrimReplayStreams c) {
     Map<Long, Long> oldest = new HashMap<>();
-    c.cutoffs().forEach(one -> oldest.put(one.stream(), one.oldestMillis()));
+    c.cutoffs().forEach(cutoff -> oldest.put(cutoff.stream(), cutoff.oldestMillis()));
     return trim(c.bytesMax(), stream -> oldest.getOrDefault(stream.id, 0L));
   }
 
@@ -273,8 +278,8 @@ public final class Streams {
     }
     List<StoredStream> bySize =
         byId.values().stream()
-            .filter(one -> !one.hasEnded())
-            .sorted(Comparator.comparingLong(one -> one.bytes))
+            .filter(stream -> !stream.hasEnded())
+            .sorted(Comparator.comparingLong(stream -> stream.bytes))
             .toList();
     long left = bytesMax;
     for (int i = 0; i < bySize.size(); i++) {

@@ -62,8 +62,8 @@ final class Subscribers {
     return byClient.keySet();
   }
 
-  void forEach(BiConsumer<String, StoredSubscription> each) {
-    byClient.forEach(each);
+  void forEach(BiConsumer<String, StoredSubscription> action) {
+    byClient.forEach(action);
   }
 
   int size() {

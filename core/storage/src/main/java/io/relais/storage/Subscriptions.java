@@ -195,9 +195,9 @@ final class Subscriptions {
     }
     int[] ids = subscription.id() == 0 ? QueueEntry.NO_IDS : new int[] {subscription.id()};
     ReplayPosition next = c.next();
-    for (Command.Replayed one : c.messages()) {
-      if (!messages.queueReplayed(session, one.message(), ids)) {
-        next = next.at(one.offset());
+    for (Command.Replayed replayed : c.messages()) {
+      if (!messages.queueReplayed(session, replayed.message(), ids)) {
+        next = next.at(replayed.offset());
         break;
       }
     }

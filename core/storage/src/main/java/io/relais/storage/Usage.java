@@ -77,8 +77,8 @@ final class Usage {
   ///
   /// @param freed the size of the old will that this one replaces
   boolean hasRoomForWill(Message message, int freed) {
-    long most = limits.totalBytes() + limits.totalBytes() / 16;
-    return messageBytes - freed + message.bytes() <= most;
+    long maxBytes = limits.totalBytes() + limits.totalBytes() / 16;
+    return messageBytes - freed + message.bytes() <= maxBytes;
   }
 
   // ---- sessions and subscriptions
@@ -156,10 +156,12 @@ final class Usage {
   }
 
   /// The answer to administrators if there is no room for more users or documents.
-  static Outcome noMemoryFor(String what) {
+  static Outcome noMemoryFor(String resourceName) {
     return new Outcome.Refused(
         ReasonCode.QUOTA_EXCEEDED,
         DropReason.STORE_FULL,
-        "There is no memory for more " + what + "; remove some, or give the node a larger heap");
+        "There is no memory for more "
+            + resourceName
+            + "; remove some, or give the node a larger heap");
   }
 }

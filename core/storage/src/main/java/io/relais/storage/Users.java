@@ -107,8 +107,8 @@ public final class Users {
     return Math.max(0, user.bytes(username) - (before == null ? 0 : before.bytes(username)));
   }
 
-  boolean hasRoomFor(long more) {
-    return more == 0 || bytes + more <= usage.limits().userBytes();
+  boolean hasRoomFor(long extraBytes) {
+    return extraBytes == 0 || bytes + extraBytes <= usage.limits().userBytes();
   }
 
   private void keep(String username, Kept user) {

@@ -146,12 +146,12 @@ class CommandCodecTest {
     assertRefused(new Command.EndShared(plain, 4, 5), "shared group, but has t/#");
   }
 
-  private static void assertRefused(Command command, String why) {
+  private static void assertRefused(Command command, String expectedMessage) {
     var bytes = new ByteWriter(64);
     CommandCodec.write(bytes, command);
     assertThatThrownBy(() -> CommandCodec.read(new ByteReader(bytes.copy())))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(expectedMessage);
   }
 
   @Test

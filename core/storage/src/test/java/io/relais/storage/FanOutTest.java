@@ -179,8 +179,8 @@ class FanOutTest {
     SharedQueue group = state.durable().queues("t").getFirst();
     for (int i = 0; i < 40; i++) {
       publish(MEBIBYTE);
-      var one = new Command.Assignment(group.queue.head(), members.get(i % 4), 0);
-      state.apply(new Command.AssignShared(group.filter, group.queue.id, List.of(one)), NOW);
+      var assignment = new Command.Assignment(group.queue.head(), members.get(i % 4), 0);
+      state.apply(new Command.AssignShared(group.filter, group.queue.id, List.of(assignment)), NOW);
     }
     assertThat(group.queue.count()).isZero();
 
@@ -194,7 +194,7 @@ class FanOutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"delayed message", "will", "delayed will"})
-  void a_crash_within_a_split_command_does_not_lose(String what) {
+  void a_crash_within_a_split_command_does_not_lose(String kind) {
     limit(3, Long.MAX_VALUE);
     subscribeAndLeave(2);
     for (int i = 0; i < 3; i++) {
@@ -202,10 +202,10 @@ class FanOutTest {
     }
     long smallBytes = state.sizes().bytes() / 3;
     Message late = Message.of("t", new byte[1_000], 1, false);
-    if (what.equals("delayed message")) {
+    if (kind.equals("delayed message")) {
       state.apply(new Command.Delay(late, NOW + 1_000, null, 0, 0), NOW);
     } else {
-      var will = new Command.StoredWill(late, what.equals("will") ? 0 : 1, -1);
+      var will = new Command.StoredWill(late, kind.equals("will") ? 0 : 1, -1);
       state.apply(new Command.Claim("mortal", "n1", 1, false, true, 3_600, 1, will), NOW);
       state.apply(new Command.Disown("n1", 2, List.of("mortal")), NOW);
     }

@@ -24,10 +24,10 @@ class HeldBytesTest {
   @Test
   void wills_count_as_bytes_that_are_kept_and_one_without_room_is_refused() {
     Command.StoredWill will = will(10_000);
-    int one = will.message().bytes();
-    limit(2L * one, 100, 1 << 20);
+    int willBytes = will.message().bytes();
+    limit(2L * willBytes, 100, 1 << 20);
     long first = epoch(claim("a", true, will));
-    long heapOfOne = state.sizes().heapBytes();
+    long heapWithOneWill = state.sizes().heapBytes();
     claim("b", false, will);
 
     Outcome third = claim("c", true, will);
@@ -38,12 +38,12 @@ class HeldBytesTest {
     assertThat(state.hasSession("c")).isFalse();
     assertThat(again).isInstanceOf(Outcome.Claimed.class);
     assertThat(without).isInstanceOf(Outcome.Claimed.class);
-    assertThat(state.sizes().bytes()).isEqualTo(2L * one);
-    assertThat(heapOfOne).isLessThan(1_000);
+    assertThat(state.sizes().bytes()).isEqualTo(2L * willBytes);
+    assertThat(heapWithOneWill).isLessThan(1_000);
 
     apply(new Command.LeaveSession("a", epoch(again), Command.Parting.GOODBYE, -1, 0));
     assertThat(first).isPositive();
-    assertThat(state.sizes().bytes()).isEqualTo(one);
+    assertThat(state.sizes().bytes()).isEqualTo(willBytes);
     assertThat(claim("c", true, will)).isInstanceOf(Outcome.Claimed.class);
   }
 
@@ -104,9 +104,9 @@ class HeldBytesTest {
     assertThat(sessions).isBetween(1, 10);
     assertThat(subscriptions).isBetween(1, 100);
     assertThat(state.sizes().heapBytes()).isBetween(1L << 19, 1L << 20);
-    String there = "a/".repeat(50) + 0;
-    assertThat(subscribe(last, epoch, there)).isEqualTo(ReasonCode.GRANTED_QOS_1);
-    assertThat(subscribe(last, epoch, "b/" + there)).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+    String existingFilter = "a/".repeat(50) + 0;
+    assertThat(subscribe(last, epoch, existingFilter)).isEqualTo(ReasonCode.GRANTED_QOS_1);
+    assertThat(subscribe(last, epoch, "b/" + existingFilter)).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
 
     for (String client : List.copyOf(state.clientIds())) {
       apply(new Command.EndSession(client));
@@ -199,8 +199,9 @@ class HeldBytesTest {
   }
 
   private ReasonCode subscribe(String clientId, long epoch, String filter) throws MalformedPacket {
-    var wanted = new StoredSubscription(SubscriptionFilter.parse(filter), 1, false, false, 2, 0);
-    Outcome outcome = apply(new Command.Subscribe(clientId, epoch, List.of(wanted)));
+    var subscription =
+        new StoredSubscription(SubscriptionFilter.parse(filter), 1, false, false, 2, 0);
+    Outcome outcome = apply(new Command.Subscribe(clientId, epoch, List.of(subscription)));
     return ((Outcome.Subscribed) outcome).reasons().getFirst();
   }
 

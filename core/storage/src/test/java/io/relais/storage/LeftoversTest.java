@@ -65,11 +65,11 @@ class LeftoversTest {
   }
 
   private static String random(Random random, String[] levels) {
-    List<String> some = new ArrayList<>();
+    List<String> chosenLevels = new ArrayList<>();
     for (int i = random.nextInt(4); i >= 0; i--) {
-      some.add(levels[random.nextInt(levels.length)]);
+      chosenLevels.add(levels[random.nextInt(levels.length)]);
     }
-    return String.join("/", some);
+    return String.join("/", chosenLevels);
   }
 
   @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class MountUsageTest {
   @Test
   void what_is_counted_command_by_command_equals_a_new_count() throws MalformedPacket {
-    long most = 0;
+    long peakBytes = 0;
     for (int seed = 0; seed < 20; seed++) {
       var random = new Random(seed);
       State state = State.open(new HeapTables(), new RecordedEffects(), _ -> {});
@@ -29,10 +29,10 @@ class MountUsageTest {
         running = new MountUsage();
         state.countFor(Map.of("t/", running));
         assertThat(counted).as("seed %d, batch %d", seed, i).isEqualTo(running.bytes());
-        most = Math.max(most, counted);
+        peakBytes = Math.max(peakBytes, counted);
       }
     }
-    assertThat(most).isGreaterThan(1_000);
+    assertThat(peakBytes).isGreaterThan(1_000);
   }
 
   @Test

@@ -68,7 +68,7 @@ final class RandomHistory {
       return new Command.TrimReplayStreams(
           500 + random.nextInt(10_000),
           state.replayStreams().all().stream()
-              .map(one -> new Command.Cutoff(one.id(), now - random.nextInt(30_000)))
+              .map(stream -> new Command.Cutoff(stream.id(), now - random.nextInt(30_000)))
               .toList());
     }
     List<Command.WantedStream> streams = new ArrayList<>();
@@ -124,11 +124,11 @@ final class RandomHistory {
       }
       case 5 -> new Command.Acknowledge(client, epoch, someSequences(random, state, client));
       case 6 -> {
-        long[] some = someSequences(random, state, client);
-        long first = some.length == 0 ? 0 : some[0];
-        yield some.length % 2 == 0
+        long[] sequences = someSequences(random, state, client);
+        long first = sequences.length == 0 ? 0 : sequences[0];
+        yield sequences.length % 2 == 0
             ? new Command.PubrecReceived(client, epoch, first)
-            : new Command.Renumber(client, epoch, first, some.length);
+            : new Command.Renumber(client, epoch, first, sequences.length);
       }
       case 7 -> {
         List<DelayedMessage> waiting = state.readDelayed(random.nextInt(3), 2);

@@ -78,10 +78,10 @@ class ReplicasTest {
         var entry = new Entry(now, commands);
         log.add(entry);
         replicas.forEach(replica -> replica.apply(entry));
-        Replica one = replicas.get(random.nextInt(REPLICAS));
+        Replica chosen = replicas.get(random.nextInt(REPLICAS));
         switch (random.nextInt(4)) {
-          case 0 -> one.makeCheckpoint();
-          case 1 -> one.beginAgain(log);
+          case 0 -> chosen.makeCheckpoint();
+          case 1 -> chosen.beginAgain(log);
           default -> {}
         }
 
@@ -95,12 +95,12 @@ class ReplicasTest {
     }
   }
 
-  private static List<String> differences(Map<String, String> one, Map<String, String> other) {
-    var keys = new TreeSet<>(one.keySet());
+  private static List<String> differences(Map<String, String> actual, Map<String, String> other) {
+    var keys = new TreeSet<>(actual.keySet());
     keys.addAll(other.keySet());
     return keys.stream()
-        .filter(key -> !Objects.equals(one.get(key), other.get(key)))
-        .map(key -> "%s: %s or %s".formatted(key, one.get(key), other.get(key)))
+        .filter(key -> !Objects.equals(actual.get(key), other.get(key)))
+        .map(key -> "%s: %s or %s".formatted(key, actual.get(key), other.get(key)))
         .toList();
   }
 

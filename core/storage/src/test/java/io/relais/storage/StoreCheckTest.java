@@ -133,7 +133,7 @@ class StoreCheckTest {
     assertThat(keys).isNotEmpty();
     for (byte[] key : keys) {
       byte[] value = value(key);
-      boolean isMissed =
+      boolean shouldBeDetected =
           switch (table) {
             case 'b' -> new String(key, StandardCharsets.UTF_8).contains("$");
             case 'h' -> Queues.decode(key, value).count() > 0;
@@ -142,7 +142,7 @@ class StoreCheckTest {
       delete(key);
       assertThat(StoreCheck.check(tables).isSound())
           .as("without %s", new String(key, StandardCharsets.ISO_8859_1))
-          .isNotEqualTo(isMissed);
+          .isNotEqualTo(shouldBeDetected);
       put(key, value);
     }
     assertThat(StoreCheck.check(tables).isSound()).isTrue();

@@ -57,7 +57,7 @@ class StreamsTest {
   private List<String> read(String name) {
     return state.readStream(stream(name).id(), 0, Long.MAX_VALUE).stream()
         .flatMap(block -> block.entries().stream())
-        .map(one -> one.offset() + " " + one.message().topic() + " " + one.arrivalMillis())
+        .map(entry -> entry.offset() + " " + entry.message().topic() + " " + entry.arrivalMillis())
         .toList();
   }
 

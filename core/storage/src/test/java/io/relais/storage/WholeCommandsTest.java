@@ -29,8 +29,8 @@ class WholeCommandsTest {
       var tables = new WatchedTables(new HeapTables());
       tables.afterWrite = () -> written.add(records(tables));
       State state = State.open(tables, new RecordedEffects(), restored -> {});
-      var alone = new HeapTables();
-      State model = State.open(alone, new RecordedEffects(), restored -> {});
+      var modelTables = new HeapTables();
+      State model = State.open(modelTables, new RecordedEffects(), restored -> {});
       Map<Long, Map<String, String>> expected = new HashMap<>(); // by position
       long now = 1_000_000;
       for (int i = 0; i < 40; i++) {
@@ -39,7 +39,7 @@ class WholeCommandsTest {
         for (Command command : batch) {
           model.apply(command, now);
           model.commit(now);
-          expected.put(model.position(), records(alone));
+          expected.put(model.position(), records(modelTables));
         }
 
         for (Command command : batch) {

@@ -34,8 +34,8 @@ class WillTopicsTest {
         .epoch();
   }
 
-  private void connectAndLeave(String id, Parting how, boolean retain, long delaySeconds) {
-    apply(new Command.LeaveSession(id, connect(id, retain, delaySeconds), how, -1, 0));
+  private void connectAndLeave(String id, Parting parting, boolean retain, long delaySeconds) {
+    apply(new Command.LeaveSession(id, connect(id, retain, delaySeconds), parting, -1, 0));
   }
 
   private void publish(String payload, boolean retain) {
@@ -51,7 +51,7 @@ class WillTopicsTest {
     state.due(now, 10).forEach(due -> apply(new Command.Fire(due)));
     assertThat(tables.cursor(Keys.first(Keys.WILL_TOPIC), Keys.behind(Keys.WILL_TOPIC)).isValid())
         .isFalse();
-    return effects.published.stream().map(one -> new String(one.payload(), UTF_8)).toList();
+    return effects.published.stream().map(message -> new String(message.payload(), UTF_8)).toList();
   }
 
   @ParameterizedTest
@@ -74,8 +74,8 @@ class WillTopicsTest {
     "LOST, true, 5, true, 0"
   })
   void other_wills_go_out(
-      Parting how, boolean willRetains, long delaySeconds, boolean retain, long laterMillis) {
-    connectAndLeave("old", how, willRetains, delaySeconds);
+      Parting parting, boolean willRetains, long delaySeconds, boolean retain, long laterMillis) {
+    connectAndLeave("old", parting, willRetains, delaySeconds);
     now += laterMillis;
     publish("online", retain);
 

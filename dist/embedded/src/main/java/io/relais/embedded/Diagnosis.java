@@ -29,7 +29,7 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
         NodeBroker.await(broker.devices().remembered()).stream()
             .collect(
                 Collectors.toMap(
-                    DeviceFacts::clientId, one -> one, DeviceFacts::with, TreeMap::new))
+                    DeviceFacts::clientId, device -> device, DeviceFacts::with, TreeMap::new))
             .values();
     // The likeliest reasons come first.
     List<String> lines =
@@ -39,7 +39,7 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
                 facts.stream().flatMap(this::published),
                 subscribed(connected),
                 facts.stream()
-                    .filter(one -> !connected.contains(one.clientId()))
+                    .filter(device -> !connected.contains(device.clientId()))
                     .flatMap(Diagnosis::left))
             .flatMap(Function.identity())
             .distinct()
@@ -88,9 +88,9 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
         tenancy.splitClientId(client.clientId()).tenant() == null
             ? topic
             : tenancy.splitTopic(topic).name();
-    var asked = new ExplainPublish(client.clientId(), username, null, sent, null, null);
+    var request = new ExplainPublish(client.clientId(), username, null, sent, null, null);
     return explainer
-        .publish(asked, name -> Audience.onThisNode(broker, name, unused -> true))
+        .publish(request, name -> Audience.onThisNode(broker, name, unused -> true))
         .steps()
         .stream()
         .filter(step -> step.outcome().equals("denied"))
@@ -106,9 +106,9 @@ record Diagnosis(Administration broker, Explainer explainer, String filter) {
             client ->
                 client.subscriptions().stream()
                     .map(
-                        one ->
+                        subscription ->
                             "'%s' has subscribed to '%s'."
-                                .formatted(client.clientId(), one.filter().text())));
+                                .formatted(client.clientId(), subscription.filter().text())));
   }
 
   private static Stream<String> refusedLogin(DeviceFacts client) {

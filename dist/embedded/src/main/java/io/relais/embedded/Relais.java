@@ -93,7 +93,7 @@ public final class Relais implements Broker, AutoCloseable {
     Consumer<Node> observe =
         starting -> {
           NodeBroker handle = starting.handle();
-          observers.forEach(one -> one.accept(handle));
+          observers.forEach(observer -> observer.accept(handle));
         };
     try {
       if (!hasAdmin && loaded.configuration().acme() != null) {
@@ -163,8 +163,8 @@ public final class Relais implements Broker, AutoCloseable {
     onFailure.accept(cause);
   }
 
-  private static URI uriOf(ServingListener one) {
-    ListenerConfiguration listener = one.listener();
+  private static URI uriOf(ServingListener serving) {
+    ListenerConfiguration listener = serving.listener();
     String scheme =
         switch (listener.transport()) {
           case TCP -> "tcp";
@@ -173,7 +173,7 @@ public final class Relais implements Broker, AutoCloseable {
           case SECURE_WEBSOCKET -> "wss";
           case UNIX -> "unix";
         };
-    return one.address() instanceof InetSocketAddress at
+    return serving.address() instanceof InetSocketAddress at
         ? uriOf(scheme, at, listener.path())
         : URI.create("unix://" + Path.of(listener.bind()).toUri().getRawPath());
   }
@@ -469,7 +469,7 @@ public final class Relais implements Broker, AutoCloseable {
     stop(node::close);
   }
 
-  private void stop(Runnable how) {
+  private void stop(Runnable stopAction) {
     if (isClosed && node.handle().isInListener()) {
       return; // the thread that is closing the broker waits for this listener
     }
@@ -478,7 +478,7 @@ public final class Relais implements Broker, AutoCloseable {
     try {
       if (!isClosed) {
         isClosed = true;
-        how.run();
+        stopAction.run();
       }
     } finally {
       stopping.unlock();

@@ -158,7 +158,7 @@ public final class RelaisBuilder {
         "cluster.members",
         new TreeMap<>(members)
             .entrySet().stream()
-                .map(one -> one.getKey() + "=" + one.getValue())
+                .map(entry -> entry.getKey() + "=" + entry.getValue())
                 .collect(Collectors.joining(",")));
     return this;
   }
@@ -370,7 +370,7 @@ public final class RelaisBuilder {
     preloading.join(); // two threads that initialize the same classes can deadlock
     if (tls != null
         && loaded.configuration().listeners().stream()
-            .noneMatch(one -> one.tls() != null && one.tls().fromProgram())) {
+            .noneMatch(listener -> listener.tls() != null && listener.tls().fromProgram())) {
       throw new IllegalArgumentException(
           "No listener uses the configuration passed to tls(); add a TLS listener, like"
               + " listen(\"tls://0.0.0.0:8883\")");
@@ -407,11 +407,11 @@ public final class RelaisBuilder {
 
   private static Authenticator authenticatorOf(Map<String, byte[]> passwords) {
     return (unused, name, given) -> {
-      byte[] right = passwords.get(name);
-      if (right == null) {
+      byte[] expected = passwords.get(name);
+      if (expected == null) {
         return Authenticator.Decision.UNKNOWN;
       }
-      return MessageDigest.isEqual(given, right)
+      return MessageDigest.isEqual(given, expected)
           ? Authenticator.Decision.ACCEPT
           : Authenticator.Decision.REFUSE;
     };
@@ -419,8 +419,8 @@ public final class RelaisBuilder {
 
   private Loaded load() {
     Plugins installed = Plugins.onClassPath();
-    for (Plugin one : plugins) {
-      installed = installed.with(one);
+    for (Plugin plugin : plugins) {
+      installed = installed.with(plugin);
     }
     Loaded loaded = load(keys, installed);
     if (allowsAnonymous == null && users.isEmpty() && authenticators.isEmpty()) {
@@ -443,7 +443,9 @@ public final class RelaisBuilder {
     }
     List<String> set =
         new ArrayList<>(
-            values.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList());
+            values.entrySet().stream()
+                .map(entry -> entry.getKey() + "=" + entry.getValue())
+                .toList());
     for (int i = 0; tls != null && i < addresses.size(); i++) {
       String section = "listeners." + i + ".tls.";
       if (addresses.get(i).matches("(tls|secure-websocket)://.*")
@@ -459,7 +461,9 @@ public final class RelaisBuilder {
     } catch (InvalidConfiguration e) {
       throw new IllegalArgumentException(
           e.problems().stream()
-              .map(one -> inWordsOfTheBuilder(one) + dependencyFor(one.message(), installed))
+              .map(
+                  problem ->
+                      inWordsOfTheBuilder(problem) + dependencyFor(problem.message(), installed))
               .collect(Collectors.joining("\n")),
           e);
     }
@@ -480,7 +484,7 @@ public final class RelaisBuilder {
         .matcher(problem)
         .results()
         .map(found -> PLUGIN_OF.getOrDefault(found.group(1), found.group(1)))
-        .filter(name -> installed.all().stream().noneMatch(one -> one.name().equals(name)))
+        .filter(name -> installed.all().stream().noneMatch(plugin -> plugin.name().equals(name)))
         .map(name -> ". Add the dependency io.relais:relais-" + name)
         .findFirst()
         .orElse("");
@@ -489,6 +493,7 @@ public final class RelaisBuilder {
   private static boolean isSet(Loaded loaded, String prefix) {
     return loaded.settings().stream()
         .anyMatch(
-            one -> one.key().startsWith(prefix) && !(one.origin() instanceof Origin.Standard));
+            setting ->
+                setting.key().startsWith(prefix) && !(setting.origin() instanceof Origin.Standard));
   }
 }

@@ -71,7 +71,7 @@ class DecisionsTest {
 
   private MqttSocket connect(ProtocolVersion version, String clientId, String user) {
     MqttSocket socket = running.open(version);
-    socket.connect(clientId, how -> how.persistent().username(user));
+    socket.connect(clientId, options -> options.persistent().username(user));
     return socket;
   }
 
@@ -123,7 +123,9 @@ class DecisionsTest {
   void a_will_without_a_decision_is_not_left_out(String call) {
     failing = call;
 
-    assertThat(running.answerTo(how -> how.username("ann").will("ann/state", "offline", 1, true)))
+    assertThat(
+            running.answerTo(
+                options -> options.username("ann").will("ann/state", "offline", 1, true)))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
 
@@ -133,7 +135,7 @@ class DecisionsTest {
     publish("ann/t", "queued");
     failing = "subscribe";
 
-    assertThat(running.answerTo(how -> how.id("device").persistent().username("ann")))
+    assertThat(running.answerTo(options -> options.id("device").persistent().username("ann")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
 
     failing = "";

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExtensionsTest {
   @RegisterExtension final Running running = new Running();
 
-  private static Authorizer denying(String denied, AtomicInteger asked, boolean isStable) {
+  private static Authorizer denying(String denied, AtomicInteger calls, boolean isStable) {
     return new Authorizer() {
       @Override
       public boolean mayConnect(Client client) {
@@ -41,7 +41,7 @@ class ExtensionsTest {
 
       @Override
       public boolean mayPublish(Client client, String topic, int qos, boolean retain) {
-        asked.incrementAndGet();
+        calls.incrementAndGet();
         return !topic.equals(denied);
       }
 
@@ -78,19 +78,20 @@ class ExtensionsTest {
                 .suback(Properties.NONE, subscription("open/secret", 0), subscription("#", 0))
                 .reasons())
         .containsOnly(ReasonCode.NOT_AUTHORIZED);
-    assertThat(running.answerTo(how -> how.id("open/secret"))).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThat(running.answerTo(options -> options.id("open/secret")))
+        .isEqualTo(ReasonCode.NOT_AUTHORIZED);
   }
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 5"})
   void a_stable_authorizer_is_asked_once_for_a_topic(boolean isStable, int times) {
-    var asked = new AtomicInteger();
-    running.start(Relais.builder().authorizer(denying("other", asked, isStable)));
+    var calls = new AtomicInteger();
+    running.start(Relais.builder().authorizer(denying("other", calls, isStable)));
     MqttSocket client = running.connected("a");
 
     IntStream.range(0, 5).forEach(_ -> client.publish("t", "x", 1));
 
-    assertThat(asked).hasValue(times);
+    assertThat(calls).hasValue(times);
   }
 
   @ParameterizedTest
@@ -169,7 +170,7 @@ class ExtensionsTest {
                     .contains("'$tenant/acme/a' to 'acme/secret' was refused: rule 1 of 2"));
   }
 
-  private static Interceptor of(String filter, Interceptor does) {
+  private static Interceptor of(String filter, Interceptor delegate) {
     return new Interceptor() {
       @Override
       public String filter() {
@@ -178,7 +179,7 @@ class ExtensionsTest {
 
       @Override
       public Message intercept(Client client, Message message) throws Exception {
-        return does.intercept(client, message);
+        return delegate.intercept(client, message);
       }
     };
   }
@@ -198,8 +199,8 @@ class ExtensionsTest {
                           return message.withPayload("good");
                         })));
     MqttSocket reader = running.connected("reader").subscribe("#", 1);
-    running.open().connect("refused", how -> how.will("checked/will", "bad", 1, false));
-    running.open().connect("changed", how -> how.will("checked/will", "x", 1, false));
+    running.open().connect("refused", options -> options.will("checked/will", "bad", 1, false));
+    running.open().connect("changed", options -> options.will("checked/will", "x", 1, false));
     MqttSocket writer = running.connected("writer");
 
     Packet.Puback refused = Running.answerTo(writer, "$delayed/1/checked/a", "bad");
@@ -263,18 +264,18 @@ class ExtensionsTest {
                   }
                 }));
 
-    assertThat(running.answerTo(how -> how.id("1").username("ACCEPT")))
+    assertThat(running.answerTo(options -> options.id("1").username("ACCEPT")))
         .isEqualTo(ReasonCode.SUCCESS);
-    assertThat(running.answerTo(how -> how.id("1").username("boom")))
+    assertThat(running.answerTo(options -> options.id("1").username("boom")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
-    assertThat(running.answerTo(how -> how.id("boom").username("ACCEPT")))
+    assertThat(running.answerTo(options -> options.id("boom").username("ACCEPT")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
 
   @Test
   void slow_logins_do_not_hold_up_an_interceptor() throws InterruptedException {
-    var asked = new CountDownLatch(64);
-    var answer = new CountDownLatch(1);
+    var loginsStarted = new CountDownLatch(64);
+    var releaseLogins = new CountDownLatch(1);
     running.start(
         Relais.builder()
             .allowAnonymous(true)
@@ -282,17 +283,17 @@ class ExtensionsTest {
             .interceptor((_, message) -> message)
             .authenticator(
                 (_, _, _) -> {
-                  asked.countDown();
-                  answer.await();
+                  loginsStarted.countDown();
+                  releaseLogins.await();
                   return Authenticator.Decision.ACCEPT;
                 }));
     MqttSocket publisher = running.connected("publisher");
     for (int i = 0; i < 64; i++) {
-      running.open().sendConnect("slow" + i, how -> how.username("ann"));
+      running.open().sendConnect("slow" + i, options -> options.username("ann"));
     }
-    assertThat(asked.await(30, TimeUnit.SECONDS)).isTrue();
+    assertThat(loginsStarted.await(30, TimeUnit.SECONDS)).isTrue();
 
     assertThat(Running.answerTo(publisher, "a", "x").reason().isError()).isFalse();
-    answer.countDown();
+    releaseLogins.countDown();
   }
 }

@@ -65,14 +65,15 @@ class HooksTest {
     MqttSocket first = running.open();
     first.connect(
         "a",
-        how ->
-            how.password("t")
+        options ->
+            options
+                .password("t")
                 .keepAlive(77)
                 .properties(Properties.builder().addUser("k", "v").build()));
     first.subscribe("x", 1).unsubscribe("x");
     Client client = broker.client("a").orElseThrow();
 
-    running.open().connect("a", how -> how.password("t"));
+    running.open().connect("a", options -> options.password("t"));
 
     assertThat(List.of(next(events), next(events), next(events), next(events)))
         .containsExactly(
@@ -106,13 +107,13 @@ class HooksTest {
                               default -> LoginAnswer.refuse("the account is locked");
                             })));
     MqttSocket brief = running.open();
-    brief.connect("a", how -> how.username("short"));
+    brief.connect("a", options -> options.username("short"));
 
-    assertThat(running.answerTo(how -> how.username("later")))
+    assertThat(running.answerTo(options -> options.username("later")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
-    assertThat(running.answerTo(how -> how.username("over")))
+    assertThat(running.answerTo(options -> options.username("over")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(running.answerTo(how -> how.username("locked")))
+    assertThat(running.answerTo(options -> options.username("locked")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     assertThat(broker.explain("#"))
         .contains("the account is locked")
@@ -133,7 +134,7 @@ class HooksTest {
     Message old = next(messages);
     assertThat(old.expiry()).isBetween(Duration.ofMinutes(59), Duration.ofHours(1));
     assertThat(List.of(old, next(messages)))
-        .map(one -> one.sender() + " " + one.isStored() + " " + one.isUtf8())
+        .map(message -> message.sender() + " " + message.isStored() + " " + message.isUtf8())
         .containsExactly("null true true", "ann false false");
     assertThatThrownBy(() -> broker.publish(Message.of("a", new byte[] {-1}).withUtf8(true)))
         .hasMessageContaining("UTF-8");
@@ -142,10 +143,10 @@ class HooksTest {
   @Test
   void one_client_gets_a_message_also_while_it_is_away_until_its_session_ends() {
     Relais broker = running.start(Relais.builder().set("limits.queue-messages", 1));
-    MqttSocket near = running.connected("near").subscribe("#", 1);
-    MqttSocket away = running.open();
-    away.connect("away", Connecting::persistent);
-    away.subscribe("a", 1);
+    MqttSocket online = running.connected("near").subscribe("#", 1);
+    MqttSocket offline = running.open();
+    offline.connect("away", Connecting::persistent);
+    offline.subscribe("a", 1);
     assertThat(broker.disconnect("away")).isTrue();
     Message message = Message.of("a", "").withQos(2);
 
@@ -158,10 +159,10 @@ class HooksTest {
         .containsExactly(true, false, false, true);
 
     assertThatThrownBy(() -> broker.publishTo("away", message)).hasMessageContaining("is full");
-    assertThat(near.expectPublish().topic()).isEqualTo("c");
-    MqttSocket back = running.open();
-    back.connect("away", Connecting::persistent);
-    assertThat(back.expectPublish().qos()).isOne();
+    assertThat(online.expectPublish().topic()).isEqualTo("c");
+    MqttSocket reconnected = running.open();
+    reconnected.connect("away", Connecting::persistent);
+    assertThat(reconnected.expectPublish().qos()).isOne();
     assertThat(broker.endSession("away")).isTrue();
     assertThat(broker.figures().sessions()).isZero();
   }
@@ -175,7 +176,7 @@ class HooksTest {
                 .onPublished("a", messages::add)
                 .onEvent(events::add));
     MqttSocket small = running.open();
-    small.connect("small", how -> how.property(Property.MAXIMUM_PACKET_SIZE, 100L));
+    small.connect("small", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 100L));
     small.subscribe("a", 0);
     List<Message> sent =
         IntStream.range(0, 500).mapToObj(i -> Message.of("a", "%200d".formatted(i))).toList();

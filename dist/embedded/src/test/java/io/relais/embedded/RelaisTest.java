@@ -226,10 +226,10 @@ class RelaisTest {
           - {bind: "127.0.0.1:0", transport: websocket}
         """));
 
-    var told = running.open().connect("a").properties();
+    var connackProperties = running.open().connect("a").properties();
 
-    assertThat(told.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0)).isEqualTo(3);
-    assertThat(told.intValue(Property.RECEIVE_MAXIMUM, 0)).isEqualTo(7);
+    assertThat(connackProperties.intValue(Property.TOPIC_ALIAS_MAXIMUM, 0)).isEqualTo(3);
+    assertThat(connackProperties.intValue(Property.RECEIVE_MAXIMUM, 0)).isEqualTo(7);
     assertThat(broker.listeners().getLast()).hasScheme("ws").hasPath("/mqtt");
   }
 
@@ -267,13 +267,13 @@ class RelaisTest {
   void with_a_user_nobody_else_gets_in() {
     running.start(Relais.builder().user("ann", "secret"));
 
-    assertThat(running.answerTo(how -> how.username("ann").password("secret")))
+    assertThat(running.answerTo(options -> options.username("ann").password("secret")))
         .isEqualTo(ReasonCode.SUCCESS);
-    assertThat(running.answerTo(how -> how.username("ann").password("wrong")))
+    assertThat(running.answerTo(options -> options.username("ann").password("wrong")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(running.answerTo(how -> how.username("bob").password("secret")))
+    assertThat(running.answerTo(options -> options.username("bob").password("secret")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(running.answerTo(how -> how)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThat(running.answerTo(options -> options)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
   }
 
   @Test
@@ -285,7 +285,7 @@ class RelaisTest {
         running.start(Relais.builder().user("ann", "secret").interceptor((_, message) -> message));
     broker.subscribe("#", received::add);
     MqttSocket client = running.open();
-    client.connect("a", how -> how.username("ann").password("secret"));
+    client.connect("a", options -> options.username("ann").password("secret"));
     client.publish("t", "x", 1).disconnect();
 
     assertThatThrownBy(Relais.builder().port(broker.port())::start)
@@ -297,7 +297,7 @@ class RelaisTest {
         .untilAsserted(
             () ->
                 assertThat(Thread.getAllStackTraces().keySet())
-                    .filteredOn(one -> !before.contains(one))
+                    .filteredOn(thread -> !before.contains(thread))
                     .extracting(Thread::getName)
                     .allMatch(
                         name ->

@@ -48,8 +48,8 @@ final class Running implements AfterEachCallback {
     return socket;
   }
 
-  ReasonCode answerTo(UnaryOperator<Connecting> how) {
-    return open().sendConnect("asking", how).expect(Packet.Connack.class).reason();
+  ReasonCode answerTo(UnaryOperator<Connecting> options) {
+    return open().sendConnect("asking", options).expect(Packet.Connack.class).reason();
   }
 
   static Packet.Puback answerTo(MqttSocket socket, String topic, String payload) {

@@ -51,10 +51,10 @@ final class MemoryReturn {
         measurements.count(Counter.PACKETS_RECEIVED) + measurements.count(Counter.PACKETS_SENT);
     boolean quiet = packets - packetsBefore < QUIET_PACKETS_MAX;
     packetsBefore = packets;
-    long ofClients = stored.heapBytes() + measurements.connections() * CONNECTION_BYTES;
+    long clientBytes = stored.heapBytes() + measurements.connections() * CONNECTION_BYTES;
     if (quiet
         && used() - usedAfter > GROWN_BYTES_MIN
-        && Math.max(usedAfter, ofClients) < LIVE_BYTES_MAX) {
+        && Math.max(usedAfter, clientBytes) < LIVE_BYTES_MAX) {
       System.gc();
       usedAfter = used();
     }

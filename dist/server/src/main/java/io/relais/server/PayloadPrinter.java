@@ -68,17 +68,17 @@ public final class PayloadPrinter {
 
   /// @return JSON for a binary payload, and otherwise the payload itself
   public byte[] decode(
-      String topic, byte[] payload, @Nullable String contentType, Consumer<String> complaint) {
+      String topic, byte[] payload, @Nullable String contentType, Consumer<String> onProblem) {
     try {
       Decoded decoded =
           decoder.reveal(
               Arrival.now(topic, payload, contentType, birth -> births.getOrDefault(birth, "")));
       if (decoded != null && decoded.problem() != null) {
-        complaint.accept(decoded.problem().getMessage());
+        onProblem.accept(decoded.problem().getMessage());
       }
       return decoded == null ? payload : Trees.json(decoded.tree()).getBytes(UTF_8);
     } catch (Unreadable e) {
-      complaint.accept(e.getMessage());
+      onProblem.accept(e.getMessage());
       return payload;
     }
   }

@@ -168,7 +168,12 @@ public final class Relais implements AutoCloseable {
   public List<Serving> serving() {
     return node.serving().stream()
         .map(
-            one -> new Serving(one.listener(), one.address(), one.connections(), one.certificate()))
+            serving ->
+                new Serving(
+                    serving.listener(),
+                    serving.address(),
+                    serving.connections(),
+                    serving.certificate()))
         .toList();
   }
 

@@ -29,11 +29,12 @@ class PayloadPrinterTest {
   void a_birth_explains_only_the_data_of_its_own_tenant(String mountPoint, String birthTopic) {
     printer.see(birthTopic, BIRTH);
 
-    byte[] own = printer.decode(mountPoint + "spBv1.0/g/NDATA/e", DATA, null, complaints::add);
-    byte[] other = printer.decode("globex/spBv1.0/g/NDATA/e", DATA, null, complaints::add);
+    byte[] sameTenant =
+        printer.decode(mountPoint + "spBv1.0/g/NDATA/e", DATA, null, complaints::add);
+    byte[] otherTenant = printer.decode("globex/spBv1.0/g/NDATA/e", DATA, null, complaints::add);
 
-    assertThat(new String(own, UTF_8)).contains("\"rpm\":200");
-    assertThat(new String(other, UTF_8)).doesNotContain("rpm");
+    assertThat(new String(sameTenant, UTF_8)).contains("\"rpm\":200");
+    assertThat(new String(otherTenant, UTF_8)).doesNotContain("rpm");
     assertThat(complaints).singleElement().asString().startsWith("No known birth");
   }
 }

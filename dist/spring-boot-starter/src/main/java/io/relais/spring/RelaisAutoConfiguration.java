@@ -71,7 +71,7 @@ public final class RelaisAutoConfiguration {
     authorizers.orderedStream().forEach(builder::authorizer);
     interceptors.orderedStream().forEach(builder::interceptor);
     plugins.orderedStream().forEach(builder::plugin);
-    customizers.orderedStream().forEach(one -> one.customize(builder));
+    customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return properties.openEarly() ? builder.start() : admission.start(builder);
   }
 

@@ -51,7 +51,7 @@ class StarterTest {
           context.registerBean(
               AutoCloseable.class,
               () -> bean.apply(context.getBean(Relais.class)),
-              one -> one.setDependsOn("relais"));
+              definition -> definition.setDependsOn("relais"));
           context.registerBean(
               ApplicationRunner.class,
               () ->
@@ -90,7 +90,7 @@ class StarterTest {
               device.complete(
                   clients
                       .open(ProtocolVersion.MQTT_3_1_1)
-                      .sendConnect("device", how -> how)
+                      .sendConnect("device", options -> options)
                       .sendPublish("early", "", 1, 1));
               device.join().expectNothingFor(Duration.ofMillis(200));
               return () -> {
@@ -141,9 +141,12 @@ class StarterTest {
         .isEqualTo(
             Stream.of(RelaisProperties.class.getRecordComponents())
                 .map(
-                    one ->
+                    component ->
                         "relais."
-                            + one.getName().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT))
+                            + component
+                                .getName()
+                                .replaceAll("[A-Z]", "-$0")
+                                .toLowerCase(Locale.ROOT))
                 .toList());
   }
 }

@@ -85,10 +85,11 @@ public final class StoreCluster implements AutoCloseable {
     }
     for (String name : ALL) {
       var files = new MembershipFiles(data(name));
-      Membership own = files.read();
-      if (own != null) {
+      Membership membership = files.read();
+      if (membership != null) {
         files.write(
-            own.with(new Roster(0, own.roster().format(), Roster.ofFounders(addresses).seats())));
+            membership.with(
+                new Roster(0, membership.roster().format(), Roster.ofFounders(addresses).seats())));
       }
     }
   }
@@ -108,12 +109,12 @@ public final class StoreCluster implements AutoCloseable {
   public void launch(String name, String... listed) {
     Map<String, InetSocketAddress> configured = new TreeMap<>(addresses);
     configured.keySet().retainAll(List.of(listed));
-    InetSocketAddress own = requireNonNull(addresses.get(name));
+    InetSocketAddress address = requireNonNull(addresses.get(name));
     var settings =
         new ClusterSettings(
             name,
-            own,
-            own,
+            address,
+            address,
             Roster.ofFounders(configured),
             null,
             null,

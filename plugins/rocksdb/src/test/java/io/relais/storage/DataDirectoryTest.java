@@ -183,8 +183,8 @@ class DataDirectoryTest {
   @Test
   void an_import_that_is_given_up_leaves_nothing() throws Exception {
     Path path = folder.resolve("data");
-    try (var given = StoreImport.into(path, new RocksEngine())) {
-      given.put(new StoredItem.Header(DataDirectory.FORMAT, 0, 0, 0, 0));
+    try (var abandoned = StoreImport.into(path, new RocksEngine())) {
+      abandoned.put(new StoredItem.Header(DataDirectory.FORMAT, 0, 0, 0, 0));
     }
 
     assertThat(path).doesNotExist();

@@ -41,8 +41,8 @@ class RestartTest {
   void a_restarted_state_is_the_same_on_disk(@TempDir Path folder)
       throws MalformedPacket, InvalidItemException {
     for (int seed = 1_000; seed < 1_010; seed++) {
-      Path own = folder.resolve("s" + seed);
-      compare(seed, 60, () -> RocksTables.open(own, 1 << 20), true);
+      Path storeFolder = folder.resolve("s" + seed);
+      compare(seed, 60, () -> RocksTables.open(storeFolder, 1 << 20), true);
     }
   }
 
@@ -93,15 +93,15 @@ class RestartTest {
     assertThat(StoreCheck.check(tables).damages()).as("seed %d", seed).isEmpty();
     List<StoredItem> items = new ArrayList<>();
     StoreReader.read(tables, items::add);
-    var anew = new HeapTables();
-    var writer = new StoreWriter(anew);
+    var rewritten = new HeapTables();
+    var writer = new StoreWriter(rewritten);
     for (StoredItem item : items) {
       writer.put(item);
     }
     writer.finish();
     List<StoredItem> again = new ArrayList<>();
-    StoreReader.read(anew, again::add);
-    assertThat(StoreCheck.check(anew).damages()).as("seed %d", seed).isEmpty();
+    StoreReader.read(rewritten, again::add);
+    assertThat(StoreCheck.check(rewritten).damages()).as("seed %d", seed).isEmpty();
     assertThat(again).as("seed %d", seed).usingRecursiveComparison().isEqualTo(items);
     if (closes) {
       tables.close();

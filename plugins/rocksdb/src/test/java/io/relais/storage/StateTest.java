@@ -182,12 +182,12 @@ class StateTest {
     var group = SubscriptionFilter.parse("$share/g/t");
     long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, group.text(), 2);
-    List<Command.Assignment> handed = new ArrayList<>();
+    List<Command.Assignment> assignments = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       append("t", "" + i, 2, false);
-      handed.add(new Command.Assignment(SharedQueue.FIRST_SEQUENCE + i, "c", 0));
+      assignments.add(new Command.Assignment(SharedQueue.FIRST_SEQUENCE + i, "c", 0));
     }
-    apply(new Command.AssignShared(group, queueOf(group), handed));
+    apply(new Command.AssignShared(group, queueOf(group), assignments));
 
     apply(new Command.LeaveSession("c", epoch, Command.Parting.LOST, -1, sent));
 
@@ -203,8 +203,8 @@ class StateTest {
     subscribe("other", claim("other", false, 60, null).epoch(), group.text(), 2);
     subscribe("c", claim("c", false, 60, null).epoch(), group.text(), 2);
     append("t", "0", 2, false);
-    var handed = List.of(new Command.Assignment(SharedQueue.FIRST_SEQUENCE, "c", 0));
-    apply(new Command.AssignShared(group, queueOf(group), handed));
+    var assignments = List.of(new Command.Assignment(SharedQueue.FIRST_SEQUENCE, "c", 0));
+    apply(new Command.AssignShared(group, queueOf(group), assignments));
 
     claim("c", true, 60, null);
 
@@ -218,12 +218,12 @@ class StateTest {
     subscribe("c", epoch, "u", 1);
     var filters = List.of(SubscriptionFilter.parse("t"), SubscriptionFilter.parse("x"));
 
-    Outcome here = apply(new Command.Withdraw("c", filters));
+    Outcome online = apply(new Command.Withdraw("c", filters));
     release("c", epoch, false);
-    Outcome away = apply(new Command.Withdraw("c", filters));
+    Outcome offline = apply(new Command.Withdraw("c", filters));
 
-    assertThat(here).isInstanceOf(Outcome.Refused.class);
-    assertThat(away).isEqualTo(new Outcome.Unsubscribed(List.of(true, false)));
+    assertThat(online).isInstanceOf(Outcome.Refused.class);
+    assertThat(offline).isEqualTo(new Outcome.Unsubscribed(List.of(true, false)));
     assertThat(Objects.requireNonNull(store.keptSession("c")).subscriptions()).hasSize(1);
     assertThat(apply(new Command.Withdraw("nobody", filters)))
         .isEqualTo(new Outcome.Unsubscribed(List.of(false, false)));
@@ -264,11 +264,11 @@ class StateTest {
 
   @Test
   void a_message_of_qos_0_is_handed_to_who_is_connected_and_kept_for_nobody() throws Exception {
-    long here = claim("here", false, 60, null).epoch();
-    subscribe("here", here, "a", 2);
-    long away = claim("away", false, 60, null).epoch();
-    subscribe("away", away, "a", 2);
-    release("away", away, false);
+    long online = claim("here", false, 60, null).epoch();
+    subscribe("here", online, "a", 2);
+    long offline = claim("away", false, 60, null).epoch();
+    subscribe("away", offline, "a", 2);
+    release("away", offline, false);
 
     append("a", "x", 0, false);
 
@@ -365,8 +365,8 @@ class StateTest {
 
   @Test
   void the_bound_of_all_bytes_holds_and_is_free_again_after_acknowledgement() throws Exception {
-    int one = message("a", "x".repeat(100), 1, false).bytes();
-    limit(new StoreLimits(100, 1 << 20, true, 10, 10, 2L * one, 10, 1 << 20));
+    int messageBytes = message("a", "x".repeat(100), 1, false).bytes();
+    limit(new StoreLimits(100, 1 << 20, true, 10, 10, 2L * messageBytes, 10, 1 << 20));
     long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, "a", 1);
     append("a", "x".repeat(100), 1, false);
@@ -549,7 +549,7 @@ class StateTest {
     Outcome again = apply(new Command.DropDelayed(id));
     pass(4);
 
-    assertThat(waiting).extracting(one -> one.message().topic()).containsExactly("a", "b");
+    assertThat(waiting).extracting(delayed -> delayed.message().topic()).containsExactly("a", "b");
     assertThat(store.readDelayed(waiting.getLast().id(), 10)).isEmpty();
     assertThat(dropped).isEqualTo(new Outcome.Found(true));
     assertThat(again).isEqualTo(new Outcome.Found(false));
@@ -581,12 +581,12 @@ class StateTest {
   void an_exclusive_filter_has_one_holder_until_it_lets_go() throws Exception {
     long first = claim("c", false, 60, null).epoch();
     long second = claim("d", false, 60, null).epoch();
-    StoredSubscription wanted = subscription("$exclusive/a", 1);
+    StoredSubscription exclusive = subscription("$exclusive/a", 1);
 
-    Outcome taken = apply(new Command.Subscribe("c", first, List.of(wanted)));
-    Outcome refused = apply(new Command.Subscribe("d", second, List.of(wanted)));
-    apply(new Command.Unsubscribe("c", first, List.of(wanted.filter())));
-    Outcome free = apply(new Command.Subscribe("d", second, List.of(wanted)));
+    Outcome taken = apply(new Command.Subscribe("c", first, List.of(exclusive)));
+    Outcome refused = apply(new Command.Subscribe("d", second, List.of(exclusive)));
+    apply(new Command.Unsubscribe("c", first, List.of(exclusive.filter())));
+    Outcome free = apply(new Command.Subscribe("d", second, List.of(exclusive)));
 
     assertThat(reasons(taken)).containsExactly(ReasonCode.GRANTED_QOS_1);
     assertThat(reasons(refused)).containsExactly(ReasonCode.QUOTA_EXCEEDED);
@@ -665,7 +665,7 @@ class StateTest {
   }
 
   private static List<ReasonCode> reasons(Outcome outcome) {
-    return outcome instanceof Outcome.Subscribed made ? made.reasons() : List.of();
+    return outcome instanceof Outcome.Subscribed subscribed ? subscribed.reasons() : List.of();
   }
 
   private Outcome apply(Command command) {

@@ -56,9 +56,9 @@ final class ApiLoad {
   private final Asked asked;
   private final Path directory;
 
-  private ApiLoad(Bench bench, Asked asked) throws IOException {
+  private ApiLoad(Bench bench, Asked arguments) throws IOException {
     this.bench = bench;
-    this.asked = asked;
+    this.asked = arguments;
     this.directory = bench.newRunDirectory();
   }
 
@@ -79,10 +79,11 @@ final class ApiLoad {
       var operator = new Operator(running);
       tell(operator.callTable("on an empty node", 0));
       try (Crowd crowd = new Crowd(running)) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         crowd.store(asked.stored());
         System.err.printf(
-            "%d sessions stored in %.0f s%n", asked.stored(), (System.nanoTime() - begun) / 1e9);
+            "%d sessions stored in %.0f s%n",
+            asked.stored(), (System.nanoTime() - startNanos) / 1e9);
       }
       tell(
           operator.callTable("with %,d sessions stored".formatted(asked.stored()), asked.stored()));
@@ -134,10 +135,10 @@ final class ApiLoad {
               "{\"username\":\"visitor\",\"password\":\"%s\"}".formatted(Operator.PASSWORD));
           LoadReport report;
           if (logsIn) {
-            var made = new AtomicInteger();
-            long begun = System.nanoTime();
-            report = whileLoggingIn(running, made, name);
-            logIns.add(made.get() / ((System.nanoTime() - begun) / 1e9));
+            var loginCount = new AtomicInteger();
+            long startNanos = System.nanoTime();
+            report = whileLoggingIn(running, loginCount, name);
+            logIns.add(loginCount.get() / ((System.nanoTime() - startNanos) / 1e9));
           } else {
             report = flow(running, name);
           }
@@ -182,7 +183,7 @@ final class ApiLoad {
     };
   }
 
-  private LoadReport whileLoggingIn(RunningBroker running, AtomicInteger made, String name)
+  private LoadReport whileLoggingIn(RunningBroker running, AtomicInteger loginCount, String name)
       throws IOException, InterruptedException {
     var stop = new AtomicBoolean();
     var problem = new AtomicReference<@Nullable IOException>();
@@ -194,7 +195,7 @@ final class ApiLoad {
               try {
                 while (!stop.get()) {
                   Crowd.signIn(running, number, "visitor", Operator.PASSWORD);
-                  made.incrementAndGet();
+                  loginCount.incrementAndGet();
                 }
               } catch (IOException e) {
                 problem.compareAndSet(null, e);

@@ -189,9 +189,9 @@ record Bench(Path root, Children children) {
       if (colon > 0 && host.isLoopbackAddress() && host.getAddress().length == 4 && port > 0) {
         return new Existing("against", host.getHostAddress(), port, pid);
       }
-    } catch (UnknownHostException | NumberFormatException wrong) {
+    } catch (UnknownHostException | NumberFormatException invalid) {
       throw new UsageError(
-          "--against needs HOST:PORT, not '" + address + "': " + wrong.getMessage());
+          "--against needs HOST:PORT, not '" + address + "': " + invalid.getMessage());
     }
     throw new UsageError(
         "--against needs HOST:PORT on this machine's IPv4 loopback, such as 127.0.0.1:1883, not '"

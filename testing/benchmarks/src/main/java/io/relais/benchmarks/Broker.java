@@ -30,17 +30,17 @@ sealed interface Broker {
     Launch launch(Seat seat) throws IOException;
 
     /// The same with more settings, if it is one of these two.
-    default Launched with(List<String> ofRelais, List<String> ofMosquitto) {
+    default Launched with(List<String> relaisSettings, List<String> mosquittoSettings) {
       if (this instanceof Relais relais) {
         return new Relais(
             name(),
             relais.launcher(),
-            join(relais.settings(), ofRelais),
+            join(relais.settings(), relaisSettings),
             relais.jvmOptions(),
             relais.environment());
       }
       return this instanceof Mosquitto mosquitto
-          ? new Mosquitto(mosquitto.executable(), join(mosquitto.settings(), ofMosquitto))
+          ? new Mosquitto(mosquitto.executable(), join(mosquitto.settings(), mosquittoSettings))
           : this;
     }
 

@@ -99,19 +99,21 @@ final class Cells {
       if (count == 0) {
         continue;
       }
-      double each = (double) clients / count;
+      double clientsPerCell = (double) clients / count;
       double connectionBytes =
           Cost.CONNECTION_KIB.value() * 1024 + (SUBSCRIPTIONS - 1) * Cost.FILTER_BYTES.value();
       rows.add(
           List.of(
               whole(count),
               whole(count * NODES),
-              whole(each),
-              Table.figure(each * SESSION_BYTES / SESSIONS_SHARE_OF_HEAP / GIB),
-              Table.figure((each * SESSION_BYTES + each / (NODES - 1) * connectionBytes) / GIB),
-              ofLog(each / options.reportSeconds() * options.backEnds()),
-              whole(each / NODES / CLUSTER_CONNECT_RATE),
-              Table.figure(each / NODES / Cost.LOGIN_RATE.value() / 3600)));
+              whole(clientsPerCell),
+              Table.figure(clientsPerCell * SESSION_BYTES / SESSIONS_SHARE_OF_HEAP / GIB),
+              Table.figure(
+                  (clientsPerCell * SESSION_BYTES + clientsPerCell / (NODES - 1) * connectionBytes)
+                      / GIB),
+              ofLog(clientsPerCell / options.reportSeconds() * options.backEnds()),
+              whole(clientsPerCell / NODES / CLUSTER_CONNECT_RATE),
+              Table.figure(clientsPerCell / NODES / Cost.LOGIN_RATE.value() / 3600)));
     }
     return table(
         "Extrapolated: the size of a cell. Memory is that of a node while another one is down",
@@ -290,12 +292,13 @@ final class Cells {
   /// The clients of a killed process notice at once. After a power cut, they notice by keep alive.
   private String storms() {
     int election = (int) Math.ceil(Cost.ELECTION_MILLIS.value() / 1000);
-    int each = clients / cells;
-    return storm("the leader is killed", new Failure(each / NODES, 1, election), NODES - 1)
+    int clientsPerCell = clients / cells;
+    return storm(
+            "the leader is killed", new Failure(clientsPerCell / NODES, 1, election), NODES - 1)
         + "\n"
         + storm(
             "a cell has no power for %d s".formatted(options.outageSeconds()),
-            new Failure(each, KEEP_ALIVE_SECONDS, options.outageSeconds()),
+            new Failure(clientsPerCell, KEEP_ALIVE_SECONDS, options.outageSeconds()),
             NODES);
   }
 

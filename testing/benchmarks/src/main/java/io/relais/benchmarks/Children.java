@@ -57,18 +57,18 @@ final class Children {
   /// Asks a process to end, and ends it by force where it has not after `timeout`; false in that
   /// case.
   boolean end(Process process, Duration timeout) throws InterruptedException {
-    List<ProcessHandle> below = process.descendants().toList();
+    List<ProcessHandle> descendants = process.descendants().toList();
     process.destroy();
-    boolean itself = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    below.forEach(ProcessHandle::destroyForcibly);
-    if (!itself) {
+    boolean exited = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    descendants.forEach(ProcessHandle::destroyForcibly);
+    if (!exited) {
       process.destroyForcibly();
       process.waitFor(TO_DIE.toMillis(), TimeUnit.MILLISECONDS);
     }
     synchronized (this) {
       alive.remove(process);
     }
-    return itself;
+    return exited;
   }
 
   private void endAll() {
@@ -91,8 +91,8 @@ final class Children {
     for (Path directory : stored) {
       try {
         RunningBroker.deleteTree(directory);
-      } catch (IOException kept) {
-        System.err.println("could not delete " + directory + ": " + kept);
+      } catch (IOException failure) {
+        System.err.println("could not delete " + directory + ": " + failure);
       }
     }
   }

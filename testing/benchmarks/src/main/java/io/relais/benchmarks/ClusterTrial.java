@@ -67,9 +67,9 @@ record ClusterTrial(
   }
 
   @Override
-  public void run(Launched broker, Path seat, Consumer<Reading> readings)
+  public void run(Launched broker, Path directory, Consumer<Reading> readings)
       throws IOException, InterruptedException {
-    try (Nodes nodes = Nodes.start(bench, broker, NODES, seat)) {
+    try (Nodes nodes = Nodes.start(bench, broker, NODES, directory)) {
       boolean cold = warmSeconds > 0;
       for (String part : parts) {
         if (cold && !List.of("idle", "resting", "cold").contains(part)) {

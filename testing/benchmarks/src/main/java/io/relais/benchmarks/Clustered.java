@@ -143,22 +143,23 @@ final class Clustered {
       throws IOException, InterruptedException {
     String near = options + " -V 5 -W 1 -t " + Math.max(1, seconds / ROUNDS);
     String far = near + Nodes.subscribersOn(others);
-    List<Double> here = new ArrayList<>();
-    List<Double> there = new ArrayList<>();
+    List<Double> localResults = new ArrayList<>();
+    List<Double> remoteResults = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
-      here.add(nodes.load(0, near).number(figure));
-      there.add(nodes.load(0, far).number(figure));
+      localResults.add(nodes.load(0, near).number(figure));
+      remoteResults.add(nodes.load(0, far).number(figure));
     }
-    return List.of(title, Table.spread(Spread.of(here)), Table.spread(Spread.of(there)));
+    return List.of(
+        title, Table.spread(Spread.of(localResults)), Table.spread(Spread.of(remoteResults)));
   }
 
   private void measureKills(int kills) throws IOException, InterruptedException {
     Map<String, List<Long>> pauses = new TreeMap<>();
     for (int kill = 0; kill < kills; kill++) {
       int node = kill % NODES;
-      String answer = new Operator(nodes.get(node)).call("GET", "/api/v1/nodes", null);
+      String response = new Operator(nodes.get(node)).call("GET", "/api/v1/nodes", null);
       boolean leads =
-          answer.matches(".*\"id\":\"n%d\"[^}]*\"role\":\"leader\".*".formatted(node + 1));
+          response.matches(".*\"id\":\"n%d\"[^}]*\"role\":\"leader\".*".formatted(node + 1));
       pauses
           .computeIfAbsent(leads ? "leader" : "follower", _ -> new ArrayList<>())
           .add(pauseMillis(node));

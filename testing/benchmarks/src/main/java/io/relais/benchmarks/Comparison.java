@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 final class Comparison {
   /// Starts a broker, measures it, and ends it.
   interface Trial {
-    void run(Launched broker, Path seat, Consumer<Reading> readings)
+    void run(Launched broker, Path directory, Consumer<Reading> readings)
         throws IOException, InterruptedException;
   }
 

@@ -72,9 +72,9 @@ final class Crowd implements AutoCloseable {
         };
     try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Void>> all =
-          workers.invokeAll(IntStream.range(0, AT_ONCE).mapToObj(one -> worker).toList());
-      for (Future<Void> one : all) {
-        one.get();
+          workers.invokeAll(IntStream.range(0, AT_ONCE).mapToObj(index -> worker).toList());
+      for (Future<Void> future : all) {
+        future.get();
       }
     } catch (ExecutionException e) {
       throw new IOException("a client of the crowd: " + e.getCause(), e);
@@ -128,14 +128,14 @@ final class Crowd implements AutoCloseable {
       String clientId,
       @Nullable String username,
       @Nullable String password,
-      boolean lasting) {
+      boolean persistent) {
     var body = new ByteArrayOutputStream();
     text(body, "MQTT");
     body.write(5);
-    body.write((username == null ? 0 : 0xC0) | (lasting ? 0 : 2));
+    body.write((username == null ? 0 : 0xC0) | (persistent ? 0 : 2));
     body.writeBytes(new byte[] {0, 0}); // keep alive
     body.writeBytes(
-        lasting ? new byte[] {5, 0x11, 0x7F, -1, -1, -1} : new byte[] {0}); // session expiry
+        persistent ? new byte[] {5, 0x11, 0x7F, -1, -1, -1} : new byte[] {0}); // session expiry
     text(body, clientId);
     if (username != null && password != null) {
       text(body, username);
@@ -154,17 +154,19 @@ final class Crowd implements AutoCloseable {
   }
 
   /// @param reasonAt where behind the fixed header the reason code stands
-  static void answer(DataInputStream in, int type, int reasonAt, String who) throws IOException {
+  static void answer(DataInputStream in, int type, int reasonAt, String clientName)
+      throws IOException {
     int first = in.read();
     if (first < 0) {
-      throw new EOFException(who + " was let go without an answer");
+      throw new EOFException(clientName + " was let go without an answer");
     }
     int length = in.readUnsignedByte(); // of both answers below 128
     byte[] body = in.readNBytes(length);
     int reason = body.length > reasonAt ? body[reasonAt] & 0xFF : -1;
     if (first != type || reason < 0 || reason >= 0x80) {
       throw new IOException(
-          "%s was refused: type 0x%02x, %d bytes, reason %d".formatted(who, first, length, reason));
+          "%s was refused: type 0x%02x, %d bytes, reason %d"
+              .formatted(clientName, first, length, reason));
     }
   }
 

@@ -106,9 +106,9 @@ final class DashboardLoad {
   private final Browser browser;
   private final Path directory;
 
-  private DashboardLoad(Bench bench, Asked asked, Browser browser) throws IOException {
+  private DashboardLoad(Bench bench, Asked options, Browser browser) throws IOException {
     this.bench = bench;
-    this.asked = asked;
+    this.asked = options;
     this.browser = browser;
     this.directory = bench.newRunDirectory();
   }
@@ -119,10 +119,10 @@ final class DashboardLoad {
         USAGE,
         args,
         (root, options, children) -> {
-          Asked asked = Asked.parse(options);
+          Asked parsedOptions = Asked.parse(options);
           try (Playwright playwright = playwright();
               Browser browser = chromium(playwright)) {
-            return new DashboardLoad(new Bench(root, children), asked, browser).measure();
+            return new DashboardLoad(new Bench(root, children), parsedOptions, browser).measure();
           } catch (PlaywrightException e) {
             throw new IOException("the browser: " + e.getMessage(), e);
           }
@@ -245,14 +245,14 @@ final class DashboardLoad {
           title,
           spread(paintMillis),
           spread(drawnMillis),
-          spread(fetched.stream().map(one -> one.fileBytes() / 1024.0).toList()),
-          spread(fetched.stream().map(one -> one.apiBytes() / 1024.0).toList()),
-          spread(fetched.stream().map(one -> (double) one.requests()).toList()),
+          spread(fetched.stream().map(transfer -> transfer.fileBytes() / 1024.0).toList()),
+          spread(fetched.stream().map(transfer -> transfer.apiBytes() / 1024.0).toList()),
+          spread(fetched.stream().map(transfer -> (double) transfer.requests()).toList()),
           String.join(", ", of));
     }
   }
 
-  private void paint(RunningBroker running, Tab.@Nullable Slowed slowed, String how)
+  private void paint(RunningBroker running, Tab.@Nullable Slowed slowed, String conditions)
       throws IOException {
     Seen signIn = Seen.nothing();
     Seen behind = Seen.nothing();
@@ -261,7 +261,7 @@ final class DashboardLoad {
     Seen every = Seen.nothing();
     int pages = 0;
     for (int round = 1; round <= asked.rounds(); round++) {
-      System.err.printf("%s: round %d%n", how, round);
+      System.err.printf("%s: round %d%n", conditions, round);
       String session;
       try (Tab tab = Tab.of(browser, base(running), null, slowed).load("/")) {
         signIn.add(tab.largestPaint());
@@ -300,7 +300,8 @@ final class DashboardLoad {
       rows.add(every.row("all %d pages of the navigation, once".formatted(pages)));
     }
     tell(
-        "\nA fresh profile, %s; %d rounds: median (lowest-highest)".formatted(how, asked.rounds()));
+        "\nA fresh profile, %s; %d rounds: median (lowest-highest)"
+            .formatted(conditions, asked.rounds()));
     tell(
         new Table(
                 List.of(
@@ -347,7 +348,7 @@ final class DashboardLoad {
   private void memory(Relais relais, String title, String path, String selector)
       throws IOException, InterruptedException {
     System.err.println("memory of " + title);
-    List<Look> looks = new ArrayList<>();
+    List<Look> samples = new ArrayList<>();
     List<String> notices;
     try (RunningBroker running = start(relais, "memory");
         Plant plant = Plant.start(running, TOPICS, PER_SECOND);
@@ -367,9 +368,9 @@ final class DashboardLoad {
         Tab.Held held = tab.held();
         double busy = 100 * (held.busySeconds() - before.busySeconds()) / seconds;
         double minute = (System.nanoTime() - opened) / 60e9;
-        Look look = new Look(minute, held, busy, tasks, streamedKiB, perSecond);
-        looks.add(look);
-        System.err.println("  " + String.join("  ", look.row()));
+        Look sample = new Look(minute, held, busy, tasks, streamedKiB, perSecond);
+        samples.add(sample);
+        System.err.println("  " + String.join("  ", sample.row()));
         before = held;
         since = System.nanoTime();
         streamed = tab.streamBytes();
@@ -394,7 +395,7 @@ final class DashboardLoad {
                     "longest ms",
                     "streamed KiB/s",
                     "sent/s"),
-                looks.stream().map(Look::row).toList(),
+                samples.stream().map(Look::row).toList(),
                 0,
                 0)
             .text()
@@ -402,24 +403,27 @@ final class DashboardLoad {
     tell(
         "growth: %.0f KiB a minute, in the second half %.0f; DOM nodes %.1f, in the second half %.1f"
             .formatted(
-                perMinute(looks, 0, Tab.Held::heapBytes) / 1024,
-                perMinute(looks, looks.size() / 2, Tab.Held::heapBytes) / 1024,
-                perMinute(looks, 0, Tab.Held::nodes),
-                perMinute(looks, looks.size() / 2, Tab.Held::nodes)));
+                perMinute(samples, 0, Tab.Held::heapBytes) / 1024,
+                perMinute(samples, samples.size() / 2, Tab.Held::heapBytes) / 1024,
+                perMinute(samples, 0, Tab.Held::nodes),
+                perMinute(samples, samples.size() / 2, Tab.Held::nodes)));
     notices.forEach(notice -> tell("the page says: " + notice.replaceAll("\\s+", " ").strip()));
   }
 
   /// The slope of the straight line that is nearest to the looks from one on; 0 for a single one.
-  static double perMinute(List<Look> looks, int from, ToDoubleFunction<Tab.Held> figure) {
-    List<Look> counted = looks.subList(from, looks.size());
+  static double perMinute(List<Look> samples, int from, ToDoubleFunction<Tab.Held> figure) {
+    List<Look> counted = samples.subList(from, samples.size());
     double minutes = counted.stream().mapToDouble(Look::minute).average().orElse(0);
     double middle =
-        counted.stream().mapToDouble(look -> figure.applyAsDouble(look.held())).average().orElse(0);
+        counted.stream()
+            .mapToDouble(sample -> figure.applyAsDouble(sample.held()))
+            .average()
+            .orElse(0);
     double across = 0;
     double along = 0;
-    for (Look look : counted) {
-      across += (look.minute() - minutes) * (figure.applyAsDouble(look.held()) - middle);
-      along += (look.minute() - minutes) * (look.minute() - minutes);
+    for (Look sample : counted) {
+      across += (sample.minute() - minutes) * (figure.applyAsDouble(sample.held()) - middle);
+      along += (sample.minute() - minutes) * (sample.minute() - minutes);
     }
     return along == 0 ? 0 : across / along;
   }
@@ -429,10 +433,11 @@ final class DashboardLoad {
   private void clients(RunningBroker running) throws IOException, InterruptedException {
     String session = session(running);
     try (Crowd crowd = new Crowd(running)) {
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       crowd.store(asked.sessions());
       System.err.printf(
-          "%d sessions stored in %.0f s%n", asked.sessions(), (System.nanoTime() - begun) / 1e9);
+          "%d sessions stored in %.0f s%n",
+          asked.sessions(), (System.nanoTime() - startNanos) / 1e9);
     }
     List<Double> first = new ArrayList<>();
     List<Double> second = new ArrayList<>();

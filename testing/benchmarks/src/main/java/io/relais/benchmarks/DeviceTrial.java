@@ -79,7 +79,7 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
   }
 
   @Override
-  public void run(Launched broker, Path seat, Consumer<Reading> readings)
+  public void run(Launched broker, Path directory, Consumer<Reading> readings)
       throws IOException, InterruptedException {
     Variant variant = loads.getFirst().variant();
     Launched listening = bench.listening(broker, variant.needs());
@@ -92,8 +92,8 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
               relais.jvmOptions() + " " + variant.jvmOption,
               relais.environment());
     }
-    Path logs = seat.resolveSibling(seat.getFileName() + ".load");
-    try (var running = RunningBroker.start(listening, seat, Pinning.NONE, bench.children())) {
+    Path logs = directory.resolveSibling(directory.getFileName() + ".load");
+    try (var running = RunningBroker.start(listening, directory, Pinning.NONE, bench.children())) {
       if (isWarm && broker instanceof Relais) { // mosquitto compiles nothing at run time
         var _ = send(variant.warmUpOptions(), 0, WARM_UP_SECONDS, running, logs.resolve("warm-up"));
       }

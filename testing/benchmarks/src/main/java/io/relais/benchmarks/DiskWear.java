@@ -56,9 +56,9 @@ record DiskWear(double megabytes, double syncs) {
     pids.forEach(pid -> command.addAll(List.of("-p", Long.toString(pid))));
     Process strace = children.start(new ProcessBuilder(command).inheritIO());
     long before = writtenBytes(pids);
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     load.run();
-    double perDay = (double) Duration.ofDays(1).toNanos() / (System.nanoTime() - begun);
+    double perDay = (double) Duration.ofDays(1).toNanos() / (System.nanoTime() - startNanos);
     long bytes = writtenBytes(pids) - before;
     if (!strace.isAlive()) {
       throw new IOException("strace could not watch the processes");

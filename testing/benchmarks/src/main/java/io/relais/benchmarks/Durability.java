@@ -90,13 +90,13 @@ final class Durability {
   private final Generator generator;
   private final List<Run> runs = new ArrayList<>();
 
-  private Durability(Bench bench, Asked asked) {
+  private Durability(Bench bench, Asked arguments) {
     this.bench = bench;
-    this.asked = asked;
-    this.brokers = asked.brokers().stream().map(bench::storing).toList();
+    this.asked = arguments;
+    this.brokers = arguments.brokers().stream().map(bench::storing).toList();
     this.pinning =
-        asked.pin() ? Pinning.halves(Runtime.getRuntime().availableProcessors()) : Pinning.NONE;
-    this.generator = bench.generator(asked.seconds(), asked.warmSeconds(), SPARE, pinning);
+        arguments.pin() ? Pinning.halves(Runtime.getRuntime().availableProcessors()) : Pinning.NONE;
+    this.generator = bench.generator(arguments.seconds(), arguments.warmSeconds(), SPARE, pinning);
   }
 
   public static void main(String[] args) throws InterruptedException {
@@ -152,10 +152,10 @@ final class Durability {
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       ByteBuffer bytes = ByteBuffer.allocateDirect(256);
       for (int sync = 0; sync < SYNCS; sync++) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         channel.write(bytes.clear());
         channel.force(false);
-        micros.add((System.nanoTime() - begun) / 1e3);
+        micros.add((System.nanoTime() - startNanos) / 1e3);
       }
     } finally {
       Files.deleteIfExists(file);
@@ -172,21 +172,27 @@ final class Durability {
       throws InterruptedException {
     for (int round = 1; round <= asked.rounds(); round++) {
       for (Storing broker : brokers) {
-        String who = broker.broker().name();
-        Path seat = directory.resolve("%s-%d-%s".formatted(name, round, who));
+        String brokerName = broker.broker().name();
+        Path brokerDirectory = directory.resolve("%s-%d-%s".formatted(name, round, brokerName));
         List<Scenario> left = new ArrayList<>(scenarios);
         try (RunningBroker running =
-            RunningBroker.start(broker.broker(), seat, Stay.LONG, pinning, bench.children())) {
+            RunningBroker.start(
+                broker.broker(), brokerDirectory, Stay.LONG, pinning, bench.children())) {
           while (!left.isEmpty()) {
             Scenario scenario = left.getFirst();
             Path results =
-                directory.resolve("%s-%d-%s.load".formatted(scenario.name(), round, who));
-            add(new Run(scenario, who, round, load(scenario, running, seat, results)));
+                directory.resolve("%s-%d-%s.load".formatted(scenario.name(), round, brokerName));
+            add(
+                new Run(
+                    scenario,
+                    brokerName,
+                    round,
+                    load(scenario, running, brokerDirectory, results)));
             left.removeFirst();
           }
         } catch (IOException broken) {
           for (Scenario scenario : left) {
-            add(new Run(scenario, who, round, failed(broken)));
+            add(new Run(scenario, brokerName, round, failed(broken)));
           }
         }
       }
@@ -203,12 +209,13 @@ final class Durability {
     List<Storing> built = new ArrayList<>();
     try {
       for (Storing broker : brokers) {
-        Path seat = storeOf(broker, directory);
+        Path brokerDirectory = storeOf(broker, directory);
         boolean usable =
-            start(build, broker, seat, 1, true) && start(killed, broker, seat, 1, false);
+            start(build, broker, brokerDirectory, 1, true)
+                && start(killed, broker, brokerDirectory, 1, false);
         if (!usable) {
-          RunningBroker.deleteTree(seat);
-          usable = start(build, broker, seat, 2, false);
+          RunningBroker.deleteTree(brokerDirectory);
+          usable = start(build, broker, brokerDirectory, 2, false);
         }
         if (usable) {
           built.add(broker);
@@ -231,14 +238,17 @@ final class Durability {
   }
 
   /// Whether it went as it should.
-  private boolean start(Scenario scenario, Storing broker, Path seat, int round, boolean kill)
+  private boolean start(
+      Scenario scenario, Storing broker, Path brokerDirectory, int round, boolean kill)
       throws InterruptedException {
     String name = broker.broker().name();
-    Path results = seat.resolveSibling("%s-%d-%s.load".formatted(scenario.name(), round, name));
+    Path results =
+        brokerDirectory.resolveSibling("%s-%d-%s.load".formatted(scenario.name(), round, name));
     Outcome outcome;
     try (RunningBroker running =
-        RunningBroker.start(broker.broker(), seat, Stay.KEPT, pinning, bench.children())) {
-      outcome = load(scenario, running, seat, results);
+        RunningBroker.start(
+            broker.broker(), brokerDirectory, Stay.KEPT, pinning, bench.children())) {
+      outcome = load(scenario, running, brokerDirectory, results);
       if (kill) {
         running.kill();
       }
@@ -249,12 +259,15 @@ final class Durability {
     return outcome instanceof Outcome.Measured;
   }
 
-  private Outcome load(Scenario scenario, RunningBroker running, Path seat, Path results)
+  private Outcome load(Scenario scenario, RunningBroker running, Path brokerDirectory, Path results)
       throws IOException, InterruptedException {
     List<String> options = new ArrayList<>(scenario.options());
     options.addAll(
         List.of(
-            "--dir", seat.resolve("data").toString(), "--since", Long.toString(running.begun())));
+            "--dir",
+            brokerDirectory.resolve("data").toString(),
+            "--since",
+            Long.toString(running.begun())));
     Scenario here =
         new Scenario(
             scenario.name(),
@@ -279,7 +292,7 @@ final class Durability {
       throw new Children.InterruptedRun();
     }
     runs.add(run);
-    String told =
+    String summary =
         switch (run.outcome()) {
           case Outcome.Measured measured -> {
             List<String> phases = new ArrayList<>();
@@ -296,7 +309,7 @@ final class Durability {
           case Outcome.Failed failed -> "FAILED: " + failed.reason();
         };
     System.err.printf(
-        "%-13s round %d  %-10s %s%n", run.scenario().name(), run.round(), run.broker(), told);
+        "%-13s round %d  %-10s %s%n", run.scenario().name(), run.round(), run.broker(), summary);
   }
 
   private static String figure(OptionalDouble value, String format) {

@@ -84,10 +84,10 @@ record DurableLoad(
         List.of(new Phase("", "recv_per_s", "cpu_us_per_recv")));
   }
 
-  private static Scenario queue(String name, int sessions, long each, String more) {
+  private static Scenario queue(String name, int sessions, long messagesPerSession, String more) {
     return work(
         name,
-        "offline -S %d -n %d -P 4 -w 250 --acks%s".formatted(sessions, each, more),
+        "offline -S %d -n %d -P 4 -w 250 --acks%s".formatted(sessions, messagesPerSession, more),
         new Phase("enqueue", "enqueue_per_s", "enqueue_cpu_us", "enqueue_"),
         new Phase("drain", "drain_per_s", "drain_cpu_us", "drain_"));
   }

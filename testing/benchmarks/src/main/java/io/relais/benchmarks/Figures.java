@@ -99,9 +99,9 @@ final class Figures {
       throws IOException, InterruptedException {
     List<Double> millis = new ArrayList<>();
     for (int start = 1; start <= starts; start++) {
-      Path seat = directory.resolve(broker.name() + "-start-" + start);
+      Path brokerDirectory = directory.resolve(broker.name() + "-start-" + start);
       try (RunningBroker running =
-          RunningBroker.start(broker, seat, Pinning.NONE, bench.children())) {
+          RunningBroker.start(broker, brokerDirectory, Pinning.NONE, bench.children())) {
         millis.add(running.readyAfter().toNanos() / 1e6);
       }
     }
@@ -113,9 +113,9 @@ final class Figures {
 
   private Held hold(Launched broker, Path directory) throws IOException, InterruptedException {
     Generator generator = bench.generator(0, 0, Pinning.NONE);
-    Path seat = directory.resolve(broker.name() + "-idle");
+    Path brokerDirectory = directory.resolve(broker.name() + "-idle");
     try (RunningBroker running =
-        RunningBroker.start(broker, seat, Pinning.NONE, bench.children())) {
+        RunningBroker.start(broker, brokerDirectory, Pinning.NONE, bench.children())) {
       Thread.sleep(Footprint.UNTIL_IDLE);
       double idleMiB = Footprint.of(running).residentMiB();
       Outcome outcome =

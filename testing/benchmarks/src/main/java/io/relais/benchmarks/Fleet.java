@@ -77,9 +77,9 @@ final class Fleet {
   /// The same waves for a [Comparison].
   static Trial trial(Bench bench, int devices, String load) throws IOException {
     var fleet = new Fleet(bench, devices);
-    return (broker, seat, readings) -> {
+    return (broker, brokerDirectory, readings) -> {
       for (String sessions : SESSIONS) {
-        Wave wave = fleet.wave(fleet.configured(broker, load), load, seat);
+        Wave wave = fleet.wave(fleet.configured(broker, load), load, brokerDirectory);
         if (wave.in < devices) {
           throw new IOException("only %d of %d devices got in".formatted(wave.in, devices));
         }
@@ -101,20 +101,22 @@ final class Fleet {
       for (String load : loads) {
         for (Launched broker : SideBySide.inRound(round, brokers)) {
           System.err.printf("round %d: %s, %s%n", round, load, broker.name());
-          Path seat = folder.resolve(String.join("-", broker.name(), load, "" + round));
+          Path brokerDirectory = folder.resolve(String.join("-", broker.name(), load, "" + round));
           for (String sessions : SESSIONS) {
             waves
                 .computeIfAbsent(new Row(load, sessions, broker.name()), _ -> new ArrayList<>())
-                .add(wave(configured(broker, load), load, seat));
+                .add(wave(configured(broker, load), load, brokerDirectory));
           }
-          RunningBroker.deleteTree(seat);
+          RunningBroker.deleteTree(brokerDirectory);
         }
       }
     }
     System.out.println(table().text());
     versions.forEach(System.out::println);
     System.out.print(machine.text());
-    return waves.values().stream().flatMap(List::stream).allMatch(one -> one.in == devices) ? 0 : 1;
+    return waves.values().stream().flatMap(List::stream).allMatch(wave -> wave.in == devices)
+        ? 0
+        : 1;
   }
 
   private Launched configured(Launched broker, String load)
@@ -134,10 +136,11 @@ final class Fleet {
         List.of("authentication.password-file=" + users), List.of("password_file " + users));
   }
 
-  private Wave wave(Launched broker, String load, Path seat)
+  private Wave wave(Launched broker, String load, Path brokerDirectory)
       throws IOException, InterruptedException {
     Children children = bench.children();
-    try (var running = RunningBroker.start(broker, seat, Stay.KEPT, Pinning.NONE, children)) {
+    try (var running =
+        RunningBroker.start(broker, brokerDirectory, Stay.KEPT, Pinning.NONE, children)) {
       Duration before = Footprint.of(running).cpu();
       var command =
           new ProcessBuilder(
@@ -153,11 +156,11 @@ final class Fleet {
         if (!line.matches("\\d+ [\\d.]+ \\d+")) {
           throw new IOException("the devices failed: " + line);
         }
-        String[] said = line.split(" ", -1);
+        String[] fields = line.split(" ", -1);
         return new Wave(
-            Integer.parseInt(said[0]),
-            Double.parseDouble(said[1]),
-            Integer.parseInt(said[2]),
+            Integer.parseInt(fields[0]),
+            Double.parseDouble(fields[1]),
+            Integer.parseInt(fields[2]),
             Footprint.of(running).cpu().minus(before).toNanos() / 1e6);
       } finally {
         children.end(fleet, Duration.ofSeconds(5));

@@ -123,10 +123,10 @@ final class Forwarder {
             .timeout(Duration.ofMinutes(1))
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
-    HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-    if (answer.statusCode() >= 300) {
-      throw new IOException("InfluxDB answered " + answer.statusCode() + ": " + answer.body());
+    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    if (response.statusCode() >= 300) {
+      throw new IOException("InfluxDB answered " + response.statusCode() + ": " + response.body());
     }
-    return answer.body();
+    return response.body();
   }
 }

@@ -41,19 +41,20 @@ record Generator(
             new ProcessBuilder(command(options, broker))
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile()));
-    Duration bound = spare.plusMillis((long) ((seconds + warmSeconds) * 1000));
-    boolean inTime = process.waitFor(bound.toMillis(), TimeUnit.MILLISECONDS);
+    Duration timeout = spare.plusMillis((long) ((seconds + warmSeconds) * 1000));
+    boolean inTime = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
     children.end(process, Duration.ofSeconds(1));
     if (!inTime) {
-      return new Outcome.Failed("not done after " + bound.toSeconds() + " s", Optional.empty());
+      return new Outcome.Failed("not done after " + timeout.toSeconds() + " s", Optional.empty());
     }
 
     String line = Files.readString(output).strip();
     if (line.isEmpty()) {
-      List<String> said = Files.readAllLines(errors);
+      List<String> errorLines = Files.readAllLines(errors);
       return new Outcome.Failed(
           "mqttload ended with %d: %s"
-              .formatted(process.exitValue(), said.isEmpty() ? "no message" : said.getLast()),
+              .formatted(
+                  process.exitValue(), errorLines.isEmpty() ? "no message" : errorLines.getLast()),
           Optional.empty());
     }
     LoadReport report = LoadReport.parse(line);

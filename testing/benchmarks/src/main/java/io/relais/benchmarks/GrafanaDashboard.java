@@ -75,7 +75,7 @@ record GrafanaDashboard(String server, HttpClient http, int port, String passwor
   /// Sends all queries at once, and waits for the last response.
   Refresh refresh(List<Panel> panels, Range range) throws IOException, InterruptedException {
     List<HttpRequest> requests = panels.stream().map(panel -> request(panel.query(range))).toList();
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     var pending =
         requests.stream()
             .map(request -> http.sendAsync(request, HttpResponse.BodyHandlers.ofString()))
@@ -94,7 +94,7 @@ record GrafanaDashboard(String server, HttpClient http, int port, String passwor
         throw new IOException(subject + ": " + e.getCause(), e);
       }
     }
-    return new Refresh((System.nanoTime() - begun) / 1e6, responses);
+    return new Refresh((System.nanoTime() - startNanos) / 1e6, responses);
   }
 
   private HttpRequest request(String query) {

@@ -176,10 +176,10 @@ final class GrafanaLoad {
 
   private static void awaitStored(Operator operator, Map<String, Long> counts)
       throws IOException, InterruptedException {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     Pattern backlog = Pattern.compile("\"backlog\":[1-9]");
     while (backlog.matcher(operator.call("GET", "/api/v1/rules", null)).find()) {
-      pause(Duration.ofSeconds(1), begun, "the history still has a backlog");
+      pause(Duration.ofSeconds(1), startNanos, "the history still has a backlog");
     }
     for (var count : counts.entrySet()) {
       String sql = "{\"sql\":\"SELECT 0, count(*) FROM " + count.getKey() + "\"}";
@@ -196,11 +196,11 @@ final class GrafanaLoad {
   static void awaitIdle(Duration period, List<RunningBroker> servers)
       throws IOException, InterruptedException {
     System.err.println("waiting until both servers are idle");
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     Duration before;
     do {
       before = cpuTime(servers);
-      pause(period, begun, "the servers are still busy");
+      pause(period, startNanos, "the servers are still busy");
     } while (cpuTime(servers).minus(before).compareTo(period.dividedBy(10)) > 0);
   }
 
@@ -211,9 +211,9 @@ final class GrafanaLoad {
         .reduce(Duration.ZERO, Duration::plus);
   }
 
-  private static void pause(Duration pause, long begunNanos, String problem)
+  private static void pause(Duration pause, long startNanos, String problem)
       throws IOException, InterruptedException {
-    if (System.nanoTime() - begunNanos > WAIT_MAX.toNanos()) {
+    if (System.nanoTime() - startNanos > WAIT_MAX.toNanos()) {
       throw new IOException(problem + " after " + WAIT_MAX.toMinutes() + " minutes");
     }
     Thread.sleep(pause);
@@ -236,8 +236,8 @@ final class GrafanaLoad {
   private void warmUp(GrafanaDashboard dashboard) throws IOException, InterruptedException {
     System.err.println("warming up " + dashboard.server());
     for (Range range : RANGES) {
-      long begun = System.nanoTime();
-      while (System.nanoTime() - begun < arguments.warmSeconds() * 1e9) {
+      long startNanos = System.nanoTime();
+      while (System.nanoTime() - startNanos < arguments.warmSeconds() * 1e9) {
         dashboard.refresh(PANELS, range);
       }
     }

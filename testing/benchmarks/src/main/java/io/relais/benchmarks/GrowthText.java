@@ -59,12 +59,13 @@ record GrowthText(Growth kind, List<Point> points) {
   private List<String> conclusions(Memory memory) {
     List<String> conclusions = new ArrayList<>();
     for (String broker : points.stream().map(Point::broker).distinct().toList()) {
-      List<Point> sound =
+      List<Point> successful =
           points.stream().filter(p -> p.broker().equals(broker) && !p.failed()).toList();
-      if (sound.size() < 2) {
+      if (successful.size() < 2) {
         continue;
       }
-      Optional<Slope> resident = Slope.of(sound.getFirst(), sound.getLast(), memory.residentKiB());
+      Optional<Slope> resident =
+          Slope.of(successful.getFirst(), successful.getLast(), memory.residentKiB());
       if (resident.isEmpty()) {
         continue;
       }
@@ -92,7 +93,9 @@ record GrowthText(Growth kind, List<Point> points) {
       if (memory.million()) {
         Optional<Slope> cpu =
             Slope.of(
-                sound.getFirst(), sound.getLast(), report -> report.positive("hold_cpu_ms_per_s"));
+                successful.getFirst(),
+                successful.getLast(),
+                report -> report.positive("hold_cpu_ms_per_s"));
         conclusions.add(
             String.format(
                 Locale.ROOT,

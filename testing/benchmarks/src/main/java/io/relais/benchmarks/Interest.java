@@ -27,7 +27,7 @@ record Interest(int entries, double changesPerSecond) {
     for (int client = 0; client < clients; client++) {
       entries += subscribers[entryOf.applyAsInt(client)]++ == 0 ? 1 : 0;
     }
-    var away = new BitSet(clients);
+    var offline = new BitSet(clients);
     Queue<Absence> absences = new ArrayDeque<>();
     double due = 0;
     long changes = 0;
@@ -35,13 +35,13 @@ record Interest(int entries, double changesPerSecond) {
       int changed = 0;
       while (!absences.isEmpty() && absences.element().until() == second) {
         int client = absences.remove().client();
-        away.clear(client);
+        offline.clear(client);
         changed += subscribers[entryOf.applyAsInt(client)]++ == 0 ? 1 : 0;
       }
       for (due += (double) clients / staySeconds; due >= 1; due--) {
         int client = random.nextInt(clients);
-        if (!away.get(client)) {
-          away.set(client);
+        if (!offline.get(client)) {
+          offline.set(client);
           absences.add(new Absence(client, second + AWAY_SECONDS));
           changed += --subscribers[entryOf.applyAsInt(client)] == 0 ? 1 : 0;
         }

@@ -68,11 +68,11 @@ record Machine(
   }
 
   /// The first line that matches; the tool's other lines, such as a build's, are left out.
-  static String versionLine(Children children, List<String> command, Pattern wanted, int seconds)
+  static String versionLine(Children children, List<String> command, Pattern pattern, int seconds)
       throws IOException, InterruptedException {
     List<String> lines = output(children, command, seconds);
     return lines.stream()
-        .filter(line -> wanted.matcher(line).find())
+        .filter(line -> pattern.matcher(line).find())
         .findFirst()
         .orElseThrow(
             () ->
@@ -80,7 +80,7 @@ record Machine(
                     "'%s' printed no line like /%s/ within %d s; its last line: %s"
                         .formatted(
                             String.join(" ", command),
-                            wanted,
+                            pattern,
                             seconds,
                             lines.isEmpty() ? "none" : lines.getLast())));
   }

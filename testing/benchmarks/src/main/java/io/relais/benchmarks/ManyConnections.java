@@ -68,9 +68,9 @@ final class ManyConnections {
       throws IOException, InterruptedException {
     Thread.sleep(Footprint.UNTIL_IDLE);
     Footprint before = nodes.footprint();
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     List<Process> generators = open(generator, nodes.all(), count, atOnce);
-    double seconds = (System.nanoTime() - begun) / 1e9;
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
     double cpuSeconds = nodes.footprint().cpu().minus(before.cpu()).toNanos() / 1e9;
     Thread.sleep(Footprint.UNTIL_IDLE);
     Footprint after = nodes.footprint();

@@ -80,9 +80,9 @@ final class Micro {
         USAGE,
         args,
         (root, options, children) -> {
-          Asked asked = Asked.parse(options);
+          Asked arguments = Asked.parse(options);
           try {
-            measure(new Bench(root, children), asked);
+            measure(new Bench(root, children), arguments);
           } catch (NoBenchmarksException none) {
             throw new UsageError(
                 "no measurement has such a name; there are Codec, TopicTree, Output, Sessions");
@@ -93,12 +93,12 @@ final class Micro {
         });
   }
 
-  private static void measure(Bench bench, Asked asked)
+  private static void measure(Bench bench, Asked arguments)
       throws IOException, InterruptedException, RunnerException {
     Machine machine = Machine.here(bench.root(), bench.children());
-    int forks = asked.quick() ? 1 : 3;
-    int rounds = asked.quick() ? 3 : 5;
-    TimeValue round = asked.quick() ? TimeValue.milliseconds(300) : TimeValue.seconds(1);
+    int forks = arguments.quick() ? 1 : 3;
+    int rounds = arguments.quick() ? 3 : 5;
+    TimeValue round = arguments.quick() ? TimeValue.milliseconds(300) : TimeValue.seconds(1);
     ChainedOptionsBuilder chosen =
         new OptionsBuilder()
             .mode(Mode.AverageTime)
@@ -113,7 +113,7 @@ final class Micro {
             .addProfiler(GCProfiler.class)
             .shouldFailOnError(true)
             .verbosity(VerboseMode.SILENT);
-    asked.patterns().forEach(chosen::include);
+    arguments.patterns().forEach(chosen::include);
     System.err.println("testing/benchmarks/micro: measuring; nothing is printed until all is done");
     Collection<RunResult> results = new Runner(chosen.build()).run();
 

@@ -41,7 +41,7 @@ final class Operator {
 
   /// Measures each kind of call.
   String callTable(String when, int sessions) throws IOException, InterruptedException {
-    int one = sessions / 2;
+    int middleClient = sessions / 2;
     List<Call> calls =
         List.of(
             new Call("GET /nodes", "GET", "/api/v1/nodes", null),
@@ -52,7 +52,10 @@ final class Operator {
                 "/api/v1/clients?filter=77&limit=100%s",
                 null),
             new Call(
-                "GET /clients/{clientId}", "GET", "/api/v1/clients/" + Crowd.clientId(one), null),
+                "GET /clients/{clientId}",
+                "GET",
+                "/api/v1/clients/" + Crowd.clientId(middleClient),
+                null),
             new Call(
                 "GET /subscriptions, pages of 100",
                 "GET",
@@ -63,7 +66,7 @@ final class Operator {
                 "POST",
                 "/api/v1/publish",
                 "{\"topic\":\"plant/1/%s/set\",\"payload\":\"1\",\"qos\":1}"
-                    .formatted(Crowd.clientId(one))),
+                    .formatted(Crowd.clientId(middleClient))),
             new Call("GET /metrics", "GET", "/metrics", null));
     List<List<String>> rows = new ArrayList<>();
     for (Call call : calls) {
@@ -90,12 +93,12 @@ final class Operator {
     for (int i = -CALLS_BEFORE; i < CALLS; i++) {
       String page = cursor == null ? "" : "&cursor=" + cursor;
       String path = call.path().contains("%s") ? call.path().formatted(page) : call.path();
-      long begun = System.nanoTime();
-      String answer = call(call.method(), path, call.body());
+      long startNanos = System.nanoTime();
+      String response = call(call.method(), path, call.body());
       if (i >= 0) {
-        millis[i] = (System.nanoTime() - begun) / 1e6;
+        millis[i] = (System.nanoTime() - startNanos) / 1e6;
       }
-      Matcher next = NEXT.matcher(answer);
+      Matcher next = NEXT.matcher(response);
       cursor = next.find() ? next.group(1) : null; // behind the last page the first again
     }
     Arrays.sort(millis);
@@ -107,12 +110,12 @@ final class Operator {
   }
 
   private String signIn() throws IOException, InterruptedException {
-    String answer =
+    String response =
         call(
             "POST",
             "/api/v1/session",
             "{\"username\":\"admin\",\"password\":\"%s\"}".formatted(PASSWORD));
-    Matcher found = TOKEN.matcher(answer);
+    Matcher found = TOKEN.matcher(response);
     if (!found.find()) {
       throw new IOException("signing in gave no token");
     }
@@ -132,12 +135,12 @@ final class Operator {
     if (token != null) {
       request.header("Authorization", "Bearer " + token);
     }
-    HttpResponse<String> answer = http.send(request.build(), BodyHandlers.ofString());
-    if (answer.statusCode() >= 300) {
+    HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
+    if (response.statusCode() >= 300) {
       throw new IOException(
           "%s %s was answered with %d: %s"
-              .formatted(method, path, answer.statusCode(), answer.body()));
+              .formatted(method, path, response.statusCode(), response.body()));
     }
-    return answer.body();
+    return response.body();
   }
 }

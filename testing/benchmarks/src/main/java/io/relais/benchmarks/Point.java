@@ -111,13 +111,13 @@ record Point(Growth kind, int size, Load load, String broker, List<Outcome> outc
   }
 
   private void beside(
-      String what,
+      String label,
       Function<LoadReport, OptionalDouble> figure,
       Point without,
       List<String> remarks) {
     OptionalDouble ratio = ratio(median(figure), without.median(figure));
     if (ratio.isPresent()) {
-      remarks.add("%s %s of that without".formatted(what, Table.figure(ratio.getAsDouble())));
+      remarks.add("%s %s of that without".formatted(label, Table.figure(ratio.getAsDouble())));
     }
   }
 

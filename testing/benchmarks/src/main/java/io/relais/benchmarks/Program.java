@@ -92,8 +92,8 @@ final class Program {
   private static OutputStream both(PrintStream terminal, ByteArrayOutputStream copy) {
     return new OutputStream() {
       @Override
-      public void write(int one) {
-        write(new byte[] {(byte) one}, 0, 1);
+      public void write(int value) {
+        write(new byte[] {(byte) value}, 0, 1);
       }
 
       @Override

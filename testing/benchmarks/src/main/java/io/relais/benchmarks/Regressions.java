@@ -79,7 +79,7 @@ final class Regressions {
   private static Map<String, Trial> trials(
       Bench bench, List<String> names, Generator generator, int devices) throws IOException {
     Map<String, Trial> trials = new LinkedHashMap<>();
-    List<String> ofCluster = new ArrayList<>();
+    List<String> clusterParts = new ArrayList<>();
     for (String name : names) {
       String rest = name.substring(name.indexOf('-') + 1);
       if (name.equals("idle")) {
@@ -100,9 +100,9 @@ final class Regressions {
                   bench, List.of(load), state.equals("warm"), DeviceTrial.USUAL_SECONDS));
         }
       } else if (name.equals("cluster")) {
-        ofCluster.addAll(ClusterTrial.PARTS);
+        clusterParts.addAll(ClusterTrial.PARTS);
       } else if (name.startsWith("cluster-")) {
-        ofCluster.add(rest);
+        clusterParts.add(rest);
       } else {
         for (Scenario scenario :
             CommandLine.resolve("--only", () -> Scenario.choose(List.of(name)))) {
@@ -110,8 +110,9 @@ final class Regressions {
         }
       }
     }
-    if (!ofCluster.isEmpty()) {
-      List<String> parts = CommandLine.select("--only cluster-", ofCluster, ClusterTrial.ALL_PARTS);
+    if (!clusterParts.isEmpty()) {
+      List<String> parts =
+          CommandLine.select("--only cluster-", clusterParts, ClusterTrial.ALL_PARTS);
       trials.put(
           "cluster",
           new ClusterTrial(
@@ -126,8 +127,8 @@ final class Regressions {
   }
 
   private static Trial idle(Bench bench) {
-    return (broker, seat, readings) -> {
-      try (var running = RunningBroker.start(broker, seat, Pinning.NONE, bench.children())) {
+    return (broker, directory, readings) -> {
+      try (var running = RunningBroker.start(broker, directory, Pinning.NONE, bench.children())) {
         Thread.sleep(Footprint.UNTIL_IDLE);
         readings.accept(Reading.cost("idle, ready after ms", running.readyAfter().toNanos() / 1e6));
         readings.accept(Reading.cost("idle, resident MiB", Footprint.of(running).residentMiB()));
@@ -136,8 +137,8 @@ final class Regressions {
   }
 
   private static Trial under(Scenario scenario, Bench bench, Generator generator) {
-    return (broker, seat, readings) -> {
-      LoadReport report = bench.run(scenario, broker, generator, seat).orThrow();
+    return (broker, directory, readings) -> {
+      LoadReport report = bench.run(scenario, broker, generator, directory).orThrow();
       for (Phase phase : scenario.phases()) {
         String row = (scenario.name() + " " + phase.label()).strip();
         readings.accept(Reading.rate(row + ", each/s", report.number(phase.rate())));
@@ -154,9 +155,9 @@ final class Regressions {
 
   private static Path launcherOf(String other, Bench bench)
       throws IOException, InterruptedException {
-    Path ofClone = Path.of(other, "relais").toAbsolutePath();
-    if (Files.isRegularFile(ofClone)) {
-      return ofClone;
+    Path cloneLauncher = Path.of(other, "relais").toAbsolutePath();
+    if (Files.isRegularFile(cloneLauncher)) {
+      return cloneLauncher;
     }
     Path script = bench.root().resolve("testing/system-tests/build-commit");
     var command = new ProcessBuilder(script.toString(), other);

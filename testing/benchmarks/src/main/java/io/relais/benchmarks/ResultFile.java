@@ -113,8 +113,8 @@ record ResultFile(
         .orElse("null");
   }
 
-  private static String all(List<String> texts) {
-    return String.join(",", texts.stream().map(ResultFile::quoted).toList());
+  private static String all(List<String> strings) {
+    return String.join(",", strings.stream().map(ResultFile::quoted).toList());
   }
 
   static String quoted(String text) {

@@ -56,7 +56,7 @@ final class RunningBroker implements AutoCloseable {
       int port,
       OptionalInt adminPort,
       OptionalLong pid,
-      long begun,
+      long startNanos,
       Duration readyAfter,
       Stay stay,
       Optional<Process> process,
@@ -66,7 +66,7 @@ final class RunningBroker implements AutoCloseable {
     this.port = port;
     this.adminPort = adminPort;
     this.pid = pid;
-    this.begun = begun;
+    this.begun = startNanos;
     this.readyAfter = readyAfter;
     this.stay = stay;
     this.process = process;
@@ -94,12 +94,12 @@ final class RunningBroker implements AutoCloseable {
       Broker broker, Path directory, Stay stay, Pinning pinning, Children children)
       throws IOException, InterruptedException {
     return switch (broker) {
-      case Existing standing ->
+      case Existing existing ->
           new RunningBroker(
-              standing.host(),
-              standing.port(),
+              existing.host(),
+              existing.port(),
               OptionalInt.empty(),
-              standing.pid(),
+              existing.pid(),
               System.nanoTime(),
               Duration.ZERO,
               stay,
@@ -126,7 +126,7 @@ final class RunningBroker implements AutoCloseable {
       builder.directory(directory.toFile());
       builder.environment().putAll(launch.environment());
       CompletableFuture<Long> ready = new CompletableFuture<>();
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       Process process = children.start(builder);
       Thread.ofPlatform()
           .daemon()
@@ -139,8 +139,8 @@ final class RunningBroker implements AutoCloseable {
             seat.port(),
             OptionalInt.of(seat.adminPort()),
             OptionalLong.of(process.pid()),
-            begun,
-            Duration.ofNanos(at - begun),
+            startNanos,
+            Duration.ofNanos(at - startNanos),
             stay,
             Optional.of(process),
             Optional.of(directory),
@@ -268,12 +268,12 @@ final class RunningBroker implements AutoCloseable {
               path -> {
                 try {
                   Files.deleteIfExists(path);
-                } catch (IOException kept) {
-                  throw new UncheckedIOException(kept);
+                } catch (IOException failure) {
+                  throw new UncheckedIOException(failure);
                 }
               });
-    } catch (UncheckedIOException kept) {
-      throw kept.getCause();
+    } catch (UncheckedIOException failure) {
+      throw failure.getCause();
     }
   }
 }

@@ -32,13 +32,16 @@ final class Scale {
   private final Pinning pinning;
   private final Generator generator;
 
-  private Scale(Bench bench, ScaleOptions asked) {
+  private Scale(Bench bench, ScaleOptions scaleOptions) {
     this.bench = bench;
-    this.asked = asked;
-    this.brokers = asked.brokers().stream().map(bench::broker).toList();
+    this.asked = scaleOptions;
+    this.brokers = scaleOptions.brokers().stream().map(bench::broker).toList();
     this.pinning =
-        asked.pin() ? Pinning.halves(Runtime.getRuntime().availableProcessors()) : Pinning.NONE;
-    this.generator = bench.generator(asked.seconds(), asked.warmSeconds(), SPARE, pinning);
+        scaleOptions.pin()
+            ? Pinning.halves(Runtime.getRuntime().availableProcessors())
+            : Pinning.NONE;
+    this.generator =
+        bench.generator(scaleOptions.seconds(), scaleOptions.warmSeconds(), SPARE, pinning);
   }
 
   public static void main(String[] args) throws InterruptedException {
@@ -86,22 +89,22 @@ final class Scale {
   }
 
   private List<Point> measure(Growth kind, Path directory) throws InterruptedException {
-    List<Launched> able =
+    List<Launched> capableBrokers =
         brokers.stream().filter(b -> Collections.disjoint(b.lacks(), kind.needs())).toList();
     List<Point> points = new ArrayList<>();
     for (int size : kind.sizes(asked.quick(), asked.sizes())) {
       for (Load load : kind.loads().apply(size)) {
         Map<String, List<Outcome>> outcomes = new LinkedHashMap<>();
         for (int round = 1; round <= asked.rounds(); round++) {
-          for (Launched broker : able) {
-            Path seat =
+          for (Launched broker : capableBrokers) {
+            Path brokerDirectory =
                 directory.resolve(
                     "%s-%d-%s".formatted(load.scenario().name(), round, broker.name()));
             Outcome outcome =
                 run(
                     load.scenario(),
                     broker.with(kind.relaisSettings(), kind.mosquittoSettings()),
-                    seat);
+                    brokerDirectory);
             if (bench.children().isEnding()) {
               throw new Children.InterruptedRun();
             }
@@ -115,10 +118,11 @@ final class Scale {
     return points;
   }
 
-  private Outcome run(Scenario scenario, Launched broker, Path seat) throws InterruptedException {
-    Path results = seat.resolveSibling(seat.getFileName() + ".load");
+  private Outcome run(Scenario scenario, Launched broker, Path brokerDirectory)
+      throws InterruptedException {
+    Path results = brokerDirectory.resolveSibling(brokerDirectory.getFileName() + ".load");
     try (RunningBroker running =
-        RunningBroker.start(broker, seat, STAY, pinning, bench.children())) {
+        RunningBroker.start(broker, brokerDirectory, STAY, pinning, bench.children())) {
       return generator.run(scenario, running, results);
     } catch (IOException | IllegalArgumentException broken) {
       return new Outcome.Failed(String.valueOf(broken.getMessage()), Optional.empty());
@@ -127,7 +131,7 @@ final class Scale {
 
   private static void progress(
       Growth kind, Load load, int round, Launched broker, Outcome outcome) {
-    String told =
+    String summary =
         switch (outcome) {
           case Outcome.Measured measured -> {
             List<String> figures = new ArrayList<>();
@@ -142,6 +146,6 @@ final class Scale {
           case Outcome.Failed failed -> "FAILED: " + failed.reason();
         };
     System.err.printf(
-        "%-21s round %d  %-10s %s%n", load.scenario().name(), round, broker.name(), told);
+        "%-21s round %d  %-10s %s%n", load.scenario().name(), round, broker.name(), summary);
   }
 }

@@ -118,8 +118,8 @@ final class Sensors implements AutoCloseable {
   double[] run(int perSecond, int fields, int qos, double seconds)
       throws IOException, InterruptedException {
     ackMillis = DoubleStream.builder();
-    long begun = System.nanoTime();
-    for (long due = begun; System.nanoTime() - begun < seconds * 1e9; due += 1_000_000) {
+    long startNanos = System.nanoTime();
+    for (long due = startNanos; System.nanoTime() - startNanos < seconds * 1e9; due += 1_000_000) {
       while (due - System.nanoTime() > 0) {
         LockSupport.parkNanos(due - System.nanoTime());
       }
@@ -153,8 +153,10 @@ final class Sensors implements AutoCloseable {
   /// Lets some machines publish in turn at QoS 0, each once in a period.
   void report(int machines, int fields, Duration period, Duration duration)
       throws IOException, InterruptedException {
-    long begun = System.nanoTime();
-    for (long due = begun; due - begun < duration.toNanos(); due += period.toNanos() / machines) {
+    long startNanos = System.nanoTime();
+    for (long due = startNanos;
+        due - startNanos < duration.toNanos();
+        due += period.toNanos() / machines) {
       int machine = (int) (sent % machines);
       publish(topic(machine), payload(machine, fields), 0, due);
       flush();

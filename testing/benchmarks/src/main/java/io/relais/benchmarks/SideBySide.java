@@ -53,8 +53,8 @@ final class SideBySide {
     for (Broker broker : brokers) {
       switch (broker) {
         case Launched launched -> versions.put(broker.name(), bench.version(launched));
-        case Existing standing ->
-            versions.put(broker.name(), "at %s:%d".formatted(standing.host(), standing.port()));
+        case Existing existing ->
+            versions.put(broker.name(), "at %s:%d".formatted(existing.host(), existing.port()));
       }
     }
     Machine machine = Machine.here(bench.root(), bench.children());
@@ -62,13 +62,13 @@ final class SideBySide {
 
     List<Run> runs = new ArrayList<>();
     for (Scenario scenario : scenarios) {
-      List<Broker> able =
+      List<Broker> capableBrokers =
           brokers.stream().filter(broker -> scenario.lackedBy(broker).isEmpty()).toList();
       for (int round = 1; round <= options.rounds(); round++) {
-        for (Broker broker : inRound(round, able)) {
-          Path seat =
+        for (Broker broker : inRound(round, capableBrokers)) {
+          Path brokerDirectory =
               directory.resolve("%s-%d-%s".formatted(scenario.name(), round, broker.name()));
-          Outcome outcome = bench.run(scenario, broker, generator, seat);
+          Outcome outcome = bench.run(scenario, broker, generator, brokerDirectory);
           if (bench.children().isEnding()) {
             throw new Children.InterruptedRun();
           }
@@ -111,7 +111,7 @@ final class SideBySide {
   }
 
   private static void progress(Run run) {
-    String told =
+    String summary =
         switch (run.outcome()) {
           case Outcome.Measured measured -> {
             Phase phase = run.scenario().phases().getLast();
@@ -123,7 +123,7 @@ final class SideBySide {
           case Outcome.Failed failed -> "FAILED: " + failed.reason();
         };
     System.err.printf(
-        "%-12s round %d  %-14s %s%n", run.scenario().name(), run.round(), run.broker(), told);
+        "%-12s round %d  %-14s %s%n", run.scenario().name(), run.round(), run.broker(), summary);
   }
 
   static List<Cell> cells(List<Scenario> scenarios, List<Broker> brokers, List<Run> runs) {

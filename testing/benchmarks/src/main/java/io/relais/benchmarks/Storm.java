@@ -50,20 +50,20 @@ record Storm(int clients, List<Second> seconds) {
     for (int now = 0; now < SECONDS_MAX && waiting > 0; now++) {
       int attempts = Arrays.stream(due[now]).sum();
       int admitted = now < failure.closedSeconds() ? 0 : Math.min(attempts, rate);
-      int places = admitted;
+      int freeSlots = admitted;
       int candidates = attempts;
       for (int doubled = 0; candidates > 0; doubled++) {
         int trying = due[now][doubled];
-        int lucky = (int) ((long) places * trying / candidates);
-        places -= lucky;
+        int accepted = (int) ((long) freeSlots * trying / candidates);
+        freeSlots -= accepted;
         candidates -= trying;
         int pause = Math.min(1 << doubled, PAUSE_SECONDS_MAX);
         int next = Math.min(doubled + 1, DOUBLINGS);
         switch (backOff) {
-          case FIXED -> due[now + 1][0] += trying - lucky;
-          case DOUBLING -> due[now + pause][next] += trying - lucky;
+          case FIXED -> due[now + 1][0] += trying - accepted;
+          case DOUBLING -> due[now + pause][next] += trying - accepted;
           case JITTER -> {
-            for (int refused = lucky; refused < trying; refused++) {
+            for (int refused = accepted; refused < trying; refused++) {
               due[now + 1 + random.nextInt(pause)][next]++;
             }
           }

@@ -202,12 +202,12 @@ final class Tab implements AutoCloseable {
   /// Until nothing has been asked for or answered for a while, streams aside, and nothing says that
   /// it is loading.
   void settle() throws IOException {
-    long begun = System.nanoTime();
-    quietSince = begun;
+    long startNanos = System.nanoTime();
+    quietSince = startNanos;
     while (!underWay.isEmpty()
         || System.nanoTime() - quietSince < REST.toNanos()
         || page.locator(".loading").count() > 0) {
-      if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+      if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
         throw new IOException(
             "%s did not come to rest in %d s; under way: %s"
                 .formatted(page.url(), TIMEOUT.toSeconds(), underWay.values()));
@@ -287,8 +287,8 @@ final class Tab implements AutoCloseable {
 
   private Map<String, Double> figures() {
     Map<String, Double> figures = new HashMap<>();
-    for (var one : tools.send("Performance.getMetrics").getAsJsonArray("metrics")) {
-      JsonObject figure = one.getAsJsonObject();
+    for (var metric : tools.send("Performance.getMetrics").getAsJsonArray("metrics")) {
+      JsonObject figure = metric.getAsJsonObject();
       figures.put(figure.get("name").getAsString(), figure.get("value").getAsDouble());
     }
     return figures;
@@ -320,12 +320,12 @@ final class Tab implements AutoCloseable {
   }
 
   private void onAnswer(JsonObject event) {
-    JsonObject answer = event.getAsJsonObject("response");
-    if (answer.get("mimeType").getAsString().equals("text/event-stream")) {
+    JsonObject response = event.getAsJsonObject("response");
+    if (response.get("mimeType").getAsString().equals("text/event-stream")) {
       underWay.remove(id(event));
       streams.add(id(event));
       requests++;
-      apiBytes += answer.get("encodedDataLength").getAsLong();
+      apiBytes += response.get("encodedDataLength").getAsLong();
     }
   }
 

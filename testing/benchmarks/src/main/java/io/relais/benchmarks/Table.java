@@ -35,12 +35,12 @@ record Table(List<String> head, List<List<String>> rows, int leading, int traili
             "by CPU",
             "");
     List<List<String>> rows = new ArrayList<>();
-    String above = "";
+    String previousScenario = "";
     for (Cell cell : cells) {
       String scenario = cell.row();
       rows.add(
           List.of(
-              scenario.equals(above) ? "" : scenario,
+              scenario.equals(previousScenario) ? "" : scenario,
               cell.broker(),
               rate(cell),
               spread(cell.cpuMicros()),
@@ -54,7 +54,7 @@ record Table(List<String> head, List<List<String>> rows, int leading, int traili
               cell.isLeftOut() ? NOTHING : Long.toString(cell.duplicated()),
               cell.ahead(cells).orElse(NOTHING),
               remarks(cell)));
-      above = scenario;
+      previousScenario = scenario;
     }
     return new Table(head, rows, 2, 2);
   }
@@ -87,12 +87,12 @@ record Table(List<String> head, List<List<String>> rows, int leading, int traili
             "dup",
             "");
     List<List<String>> rows = new ArrayList<>();
-    String above = "";
+    String previousScenario = "";
     for (Cell cell : cells) {
       String scenario = cell.row();
       rows.add(
           List.of(
-              scenario.equals(above) ? "" : scenario,
+              scenario.equals(previousScenario) ? "" : scenario,
               cell.broker(),
               rate(cell),
               spread(cell.cpuMicros()),
@@ -111,7 +111,7 @@ record Table(List<String> head, List<List<String>> rows, int leading, int traili
               Long.toString(cell.lost()),
               Long.toString(cell.duplicated()),
               remarks(cell)));
-      above = scenario;
+      previousScenario = scenario;
     }
     return new Table(head, rows, 2, 1);
   }

@@ -98,7 +98,7 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
                   .formatted(i, values)));
     }
     gateway.awaitAcks();
-    await("discovery/devices?filter=d" + (devices - 1), answer -> answer.contains("entities"));
+    await("discovery/devices?filter=d" + (devices - 1), response -> response.contains("entities"));
     for (int i = 0; i < devices; i++) {
       node.operator().call("POST", "/api/v1/discovery/devices/ha:d" + i + "/history", null);
     }
@@ -116,9 +116,9 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
     var large = new FutureTask<>(() -> get("boards/large"));
     Thread.startVirtualThread(large);
     Thread.sleep(30); // its head start
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     get("boards/small");
-    long nanos = System.nanoTime() - begun;
+    long nanos = System.nanoTime() - startNanos;
     try {
       large.get();
     } catch (ExecutionException e) {
@@ -130,32 +130,32 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
   /// The least of five rounds.
   private double cpu(int messages, IntFunction<String> topic, String payload)
       throws IOException, InterruptedException {
-    long least = Long.MAX_VALUE;
+    long minMillis = Long.MAX_VALUE;
     for (int round = 0; round < 5; round++) {
       Duration before = Footprint.of(node.pids()).cpu();
       for (int i = 0; i < messages; i++) {
         gateway.publish(topic.apply(i), payload);
       }
       settle();
-      least = Math.min(least, Footprint.of(node.pids()).cpu().minus(before).toMillis());
+      minMillis = Math.min(minMillis, Footprint.of(node.pids()).cpu().minus(before).toMillis());
     }
     if (get("rules?limit=1").matches("(?s).*\"failures\":\\{\"(?!loop|new-series).*")) {
       throw new IOException("Messages were not read: " + get("rules?limit=1"));
     }
-    return (double) least;
+    return (double) minMillis;
   }
 
   private void settle() throws IOException, InterruptedException {
     gateway.awaitAcks();
     for (String path : List.of("sinks", "rules?limit=20")) {
-      await(path, answer -> !BACKLOG.matcher(answer).find());
+      await(path, response -> !BACKLOG.matcher(response).find());
     }
   }
 
   private void await(String path, Predicate<String> isDone)
       throws IOException, InterruptedException {
-    for (int looks = 0; !isDone.test(get(path)); looks++) {
-      if (looks == 1_000) {
+    for (int polls = 0; !isDone.test(get(path)); polls++) {
+      if (polls == 1_000) {
         throw new IOException("The node does not finish; see " + path);
       }
       Thread.sleep(200);

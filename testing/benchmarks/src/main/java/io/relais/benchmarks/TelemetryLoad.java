@@ -77,9 +77,9 @@ final class TelemetryLoad {
   private int starts;
   private boolean failed;
 
-  private TelemetryLoad(Bench bench, Asked asked) throws IOException {
+  private TelemetryLoad(Bench bench, Asked arguments) throws IOException {
     this.bench = bench;
-    this.asked = asked;
+    this.asked = arguments;
     this.directory = bench.newRunDirectory();
   }
 
@@ -145,9 +145,9 @@ final class TelemetryLoad {
     sensors.run(load.perSecond(), load.fields(), load.qos(), asked.warmSeconds());
     long before = sensors.sent();
     long cpuBefore = Footprint.of(pipeline.pids()).cpu().toNanos();
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     sensors.run(load.perSecond(), load.fields(), load.qos(), asked.seconds());
-    double nanos = (double) (System.nanoTime() - begun);
+    double nanos = (double) (System.nanoTime() - startNanos);
     double cpu = (double) (Footprint.of(pipeline.pids()).cpu().toNanos() - cpuBefore);
     double resident = Footprint.of(pipeline.pids()).residentMiB();
     long messages = sensors.sent() - before;
@@ -198,9 +198,9 @@ final class TelemetryLoad {
         sensors.run(20_000, 10, qos, asked.warmSeconds());
         long before = reader.received();
         long cpuBefore = Footprint.of(node.pids()).cpu().toNanos();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         sensors.run(20_000, 10, qos, asked.seconds());
-        double nanos = (double) (System.nanoTime() - begun);
+        double nanos = (double) (System.nanoTime() - startNanos);
         double cpu = (double) (Footprint.of(node.pids()).cpu().toNanos() - cpuBefore);
         long messages = reader.received() - before;
         long lost = sensors.sent() - awaitRows(reader::received, sensors.sent());
@@ -259,8 +259,8 @@ final class TelemetryLoad {
         throw new IOException("a probe was not visible after 50 s");
       }
       long now = System.currentTimeMillis();
-      String answer = pipeline.curve("probe", "max", now - 60_000, now + 1000, 1);
-      double highest = Arrays.stream(Pipeline.values(answer)).max().orElse(0);
+      String response = pipeline.curve("probe", "max", now - 60_000, now + 1000, 1);
+      double highest = Arrays.stream(Pipeline.values(response)).max().orElse(0);
       for (; seen < highest; seen++) {
         if (sentNanos.get(seen) - warmNanos >= 0) {
           millis.add((System.nanoTime() - sentNanos.get(seen)) / 1e6);
@@ -304,13 +304,13 @@ final class TelemetryLoad {
     sensors.fill(chart.machines(), from, chart.stepMillis(), chart.steps());
     long stored = awaitRows(pipeline::count, expected);
     double[] millis = new double[21];
-    String answer = "";
+    String response = "";
     for (int i = 0; i < millis.length; i++) {
-      long begun = System.nanoTime();
-      answer = pipeline.curve("m0", "mean", from, to, chart.bucketSeconds());
-      millis[i] = (System.nanoTime() - begun) / 1e6;
+      long startNanos = System.nanoTime();
+      response = pipeline.curve("m0", "mean", from, to, chart.bucketSeconds());
+      millis[i] = (System.nanoTime() - startNanos) / 1e6;
     }
-    int drawn = Pipeline.values(answer).length;
+    int drawn = Pipeline.values(response).length;
     failed |= stored != expected || drawn < (to - from) / 1000 / chart.bucketSeconds();
     row(chart.title(), name, stored, drawn, millis[0], at(millis, 0.5), at(millis, 1));
   }
@@ -462,10 +462,10 @@ final class TelemetryLoad {
         Thread.sleep(30_000); // both work in the background after a load
         double[][] millis = new double[2][21];
         for (int i = 0; i < 2 * millis[0].length; i++) {
-          long begun = System.nanoTime();
-          String answer = year.days(pipeline, i % 2 == 0 ? "max" : "increase");
-          millis[i % 2][i / 2] = (System.nanoTime() - begun) / 1e6;
-          failed |= Pipeline.values(answer).length < MeterYear.DAYS - 1;
+          long startNanos = System.nanoTime();
+          String response = year.days(pipeline, i % 2 == 0 ? "max" : "increase");
+          millis[i % 2][i / 2] = (System.nanoTime() - startNanos) / 1e6;
+          failed |= Pipeline.values(response).length < MeterYear.DAYS - 1;
         }
         row(name, at(millis[0], 0.5), at(millis[1], 0.5), pipeline.finalBytes() / 1e6);
       }

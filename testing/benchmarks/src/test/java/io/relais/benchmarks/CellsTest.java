@@ -76,11 +76,11 @@ class CellsTest {
 
   @Test
   void an_entry_changes_only_with_its_first_and_last_subscriber() {
-    Interest own = Interest.simulate(CLIENTS, CLIENTS, client -> client, 1000, random);
+    Interest perClient = Interest.simulate(CLIENTS, CLIENTS, client -> client, 1000, random);
     Interest shared = Interest.simulate(CLIENTS, 20, client -> client % 10, 1000, random);
 
-    assertThat(own.entries()).isEqualTo(CLIENTS);
-    assertThat(own.changesPerSecond()).isCloseTo(2 * CLIENTS / 1000.0, withinPercentage(5));
+    assertThat(perClient.entries()).isEqualTo(CLIENTS);
+    assertThat(perClient.changesPerSecond()).isCloseTo(2 * CLIENTS / 1000.0, withinPercentage(5));
     assertThat(shared).isEqualTo(new Interest(10, 0));
   }
 

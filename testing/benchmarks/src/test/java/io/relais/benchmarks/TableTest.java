@@ -118,9 +118,9 @@ final class TableTest {
 
   @Test
   void all_stands_for_every_broker_once() {
-    Options some = Options.parse(List.of("--brokers", "nats,all"));
+    Options options = Options.parse(List.of("--brokers", "nats,all"));
 
-    assertThat(some.brokers())
+    assertThat(options.brokers())
         .containsExactlyInAnyOrderElementsOf(Bench.SIDE_BY_SIDE)
         .startsWith("nats");
     assertThat(Options.parse(List.of()).brokers()).containsExactly("relais", "mosquitto", "floor");

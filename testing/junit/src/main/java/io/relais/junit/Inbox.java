@@ -27,9 +27,9 @@ final class Inbox {
   private long forgotten;
 
   synchronized void add(Message message) {
-    var one = new Kept(message, 256L + message.topic().length() + message.payload().length);
-    kept.add(one);
-    bytes += one.bytes;
+    var entry = new Kept(message, 256L + message.topic().length() + message.payload().length);
+    kept.add(entry);
+    bytes += entry.bytes;
     while (bytes > BYTES_MAX && kept.size() > 1) {
       bytes -= kept.remove().bytes;
       forgotten++;
@@ -51,15 +51,15 @@ final class Inbox {
     long end = System.nanoTime() + within.toNanos();
     while (true) {
       for (Iterator<Kept> all = kept.iterator(); all.hasNext(); ) {
-        Kept one = all.next();
-        if (Topics.matches(filter, one.message.topic())) {
+        Kept entry = all.next();
+        if (Topics.matches(filter, entry.message.topic())) {
           all.remove();
-          bytes -= one.bytes;
-          takenTopics.add(one.message.topic());
+          bytes -= entry.bytes;
+          takenTopics.add(entry.message.topic());
           if (takenTopics.size() > TAKEN_TOPICS_MAX) {
             takenTopics.remove();
           }
-          return one.message;
+          return entry.message;
         }
       }
       long left = end - System.nanoTime();

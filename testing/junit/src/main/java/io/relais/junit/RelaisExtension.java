@@ -251,18 +251,18 @@ public final class RelaisExtension
         node -> node.subscribers(topic) > 0);
   }
 
-  private void await(String otherwise, String filter, Predicate<Relais> holds) {
+  private void await(String failureMessage, String filter, Predicate<Relais> condition) {
     long start = System.nanoTime();
-    while (nodes().running().noneMatch(holds)) {
+    while (nodes().running().noneMatch(condition)) {
       if (System.nanoTime() - start > timeout.toNanos() || Thread.currentThread().isInterrupted()) {
-        throw failure("%s within %s.".formatted(otherwise, Units.duration(timeout)), filter);
+        throw failure("%s within %s.".formatted(failureMessage, Units.duration(timeout)), filter);
       }
       LockSupport.parkNanos(BETWEEN_CHECKS.toNanos());
     }
   }
 
-  private AssertionError failure(String what, String filter) {
-    var text = new StringBuilder(what).append(inbox.note());
+  private AssertionError failure(String problem, String filter) {
+    var text = new StringBuilder(problem).append(inbox.note());
     for (int index = 0; index < count; index++) {
       Relais node = node(index);
       text.append(count == 1 ? "\n" : "\nNode %d:\n".formatted(index));

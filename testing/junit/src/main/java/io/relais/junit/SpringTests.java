@@ -32,8 +32,8 @@ final class SpringTests implements ExtensionContext.Store.CloseableResource, Aut
   /// Returns whether a test class is a Spring test that inherits the extension from a supertype.
   static boolean share(Class<?> test, RelaisExtension extension) {
     return AnnotationSupport.findRepeatableAnnotations(test, ExtendWith.class).stream()
-            .flatMap(one -> Stream.of(one.value()))
-            .anyMatch(one -> one.getSimpleName().equals("SpringExtension"))
+            .flatMap(annotation -> Stream.of(annotation.value()))
+            .anyMatch(extensionType -> extensionType.getSimpleName().equals("SpringExtension"))
         && Stream.concat(Stream.of(test.getSuperclass()), Stream.of(test.getInterfaces()))
             .anyMatch(
                 base ->
@@ -47,11 +47,13 @@ final class SpringTests implements ExtensionContext.Store.CloseableResource, Aut
 
   /// Stops the brokers of all extensions except one.
   ///
-  /// @param kept The extension that keeps running, or null to stop all.
+  /// @param excluded The extension that keeps running, or null to stop all.
   /// @return Whether any other extension was running.
-  boolean stopAllBut(@Nullable RelaisExtension kept) {
-    List<RelaisExtension> others = stops.keySet().stream().filter(one -> one != kept).toList();
-    others.forEach(one -> Optional.ofNullable(stops.remove(one)).ifPresent(Runnable::run));
+  boolean stopAllBut(@Nullable RelaisExtension excluded) {
+    List<RelaisExtension> others =
+        stops.keySet().stream().filter(extension -> extension != excluded).toList();
+    others.forEach(
+        extension -> Optional.ofNullable(stops.remove(extension)).ifPresent(Runnable::run));
     return !others.isEmpty();
   }
 

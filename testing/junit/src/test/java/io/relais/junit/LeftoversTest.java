@@ -48,15 +48,15 @@ class LeftoversTest {
   }
 
   private static WeakReference<Object> startAndClose(int count, boolean isOnDisk) {
-    var ofProgram = new AtomicInteger();
+    var applicationObject = new AtomicInteger();
     var nodes =
         new Nodes(
             count,
             isOnDisk,
             builder ->
                 builder
-                    .onPublished("#", _ -> ofProgram.incrementAndGet())
-                    .interceptor((_, message) -> message.withQos(ofProgram.get())));
+                    .onPublished("#", _ -> applicationObject.incrementAndGet())
+                    .interceptor((_, message) -> message.withQos(applicationObject.get())));
     try {
       nodes.startStopped();
       nodes.get(0).publish(Message.of("a", "b").withQos(1).withRetain(true));
@@ -69,7 +69,7 @@ class LeftoversTest {
     } finally {
       nodes.close();
     }
-    return new WeakReference<>(ofProgram);
+    return new WeakReference<>(applicationObject);
   }
 
   @ParameterizedTest
@@ -97,7 +97,7 @@ class LeftoversTest {
                       "gcRun",
                       null,
                       null);
-              assertThat(held).allMatch(one -> one.get() == null);
+              assertThat(held).allMatch(reference -> reference.get() == null);
             });
   }
 }

@@ -63,14 +63,17 @@ class RelaisExtensionTest {
           .hasMessage("No message to 'home/#' arrived within 200ms.\n  No client is connected.");
       try (Clients clients = clientsOf(relais.uri())) {
         clients
-            .connected(MQTT_5, how -> how.id("lock"))
+            .connected(MQTT_5, options -> options.id("lock"))
             .sendPublish("home/door", "open", 1, 1)
             .expect(Packet.Puback.class);
         clients
-            .connected(MQTT_5, how -> how.id("lamp"))
+            .connected(MQTT_5, options -> options.id("lamp"))
             .publish("Home/lamp", "on", 1)
             .subscribe("lamp/sett", 0);
-        clients.open(MQTT_5).sendConnect("$bridge/x", how -> how).expect(Packet.Connack.class);
+        clients
+            .open(MQTT_5)
+            .sendConnect("$bridge/x", options -> options)
+            .expect(Packet.Connack.class);
 
         assertThatThrownBy(() -> relais.awaitMessage("home/#", SHORT_TIMEOUT))
             .hasMessageContainingAll(
@@ -85,7 +88,7 @@ class RelaisExtensionTest {
     @Test
     void the_refusal_of_a_client_without_an_id_outlasts_it() {
       try (Clients clients = clientsOf(relais.uri())) {
-        MqttSocket client = clients.connected(MQTT_5, how -> how.id(""));
+        MqttSocket client = clients.connected(MQTT_5, options -> options.id(""));
         client.sendPublish("home/door", "open", 1, 1).expect(Packet.Puback.class);
 
         client.disconnect();
@@ -102,7 +105,8 @@ class RelaisExtensionTest {
     void a_dropped_client_is_told_nothing_and_its_will_is_published() {
       try (Clients clients = clientsOf(relais.uri())) {
         MqttSocket client =
-            clients.connected(MQTT_5, how -> how.id("lamp").will("status", "gone", 1, false));
+            clients.connected(
+                MQTT_5, options -> options.id("lamp").will("status", "gone", 1, false));
         relais.awaitClient("lamp");
 
         relais.drop("lamp");
@@ -144,7 +148,7 @@ class RelaisExtensionTest {
     void a_session_and_its_messages_survive_a_restart() {
       try (Clients clients = clientsOf(relais.uri())) {
         clients
-            .connected(MQTT_5, how -> how.id("away").persistent())
+            .connected(MQTT_5, options -> options.id("away").persistent())
             .subscribe("jobs", 1)
             .disconnect();
         relais.awaitSubscriber("jobs");
@@ -152,7 +156,11 @@ class RelaisExtensionTest {
 
         relais.restart();
 
-        assertThat(text(clients.connected(MQTT_5, how -> how.id("away").persistent()).receive()))
+        assertThat(
+                text(
+                    clients
+                        .connected(MQTT_5, options -> options.id("away").persistent())
+                        .receive()))
             .isEqualTo("one");
       }
     }

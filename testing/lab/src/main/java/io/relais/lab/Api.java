@@ -37,12 +37,12 @@ final class Api {
   JsonNode call(Node node, String method, String path, Map<String, ?> body)
       throws IOException, InterruptedException {
     String used = token;
-    HttpResponse<String> answer = send(node, method, path, body, ANSWER_MAX);
-    if (answer.statusCode() == 401) {
+    HttpResponse<String> response = send(node, method, path, body, ANSWER_MAX);
+    if (response.statusCode() == 401) {
       signIn(node, used);
-      answer = send(node, method, path, body, ANSWER_MAX);
+      response = send(node, method, path, body, ANSWER_MAX);
     }
-    return json(answer);
+    return json(response);
   }
 
   /// Does nothing if another thread has already replaced the refused token.
@@ -67,18 +67,18 @@ final class Api {
   }
 
   Instant clock(Node node) throws IOException, InterruptedException {
-    HttpResponse<String> answer = send(node, "GET", "/health/live", Map.of(), ANSWER_MAX);
-    String date = answer.headers().firstValue("Date").orElseThrow();
+    HttpResponse<String> response = send(node, "GET", "/health/live", Map.of(), ANSWER_MAX);
+    String date = response.headers().firstValue("Date").orElseThrow();
     return DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from);
   }
 
   private HttpResponse<String> send(
-      Node node, String method, String path, Map<String, ?> body, Duration within)
+      Node node, String method, String path, Map<String, ?> body, Duration timeout)
       throws IOException, InterruptedException {
     return http.send(
         HttpRequest.newBuilder(
                 URI.create("http://" + Network.address(node.number()) + ":" + PORT + path))
-            .timeout(within)
+            .timeout(timeout)
             .header("Authorization", "Bearer " + token)
             .method(
                 method,
@@ -89,14 +89,15 @@ final class Api {
         BodyHandlers.ofString());
   }
 
-  private static JsonNode json(HttpResponse<String> answer) throws IOException {
-    requireSuccess(answer);
-    return JsonMapper.shared().readTree(answer.body());
+  private static JsonNode json(HttpResponse<String> response) throws IOException {
+    requireSuccess(response);
+    return JsonMapper.shared().readTree(response.body());
   }
 
-  private static void requireSuccess(HttpResponse<String> answer) throws IOException {
-    if (answer.statusCode() >= 300) {
-      throw new IOException(answer.uri() + " answers " + answer.statusCode() + " " + answer.body());
+  private static void requireSuccess(HttpResponse<String> response) throws IOException {
+    if (response.statusCode() >= 300) {
+      throw new IOException(
+          response.uri() + " answers " + response.statusCode() + " " + response.body());
     }
   }
 }

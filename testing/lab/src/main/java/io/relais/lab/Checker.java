@@ -67,7 +67,7 @@ public final class Checker {
   public void accept(Event event) {
     millis = event.millis();
     statistics.accept(event);
-    String who = event.who();
+    String actor = event.who();
     int number = event.number();
     String text = event.text();
     switch (event.kind()) {
@@ -75,22 +75,22 @@ public final class Checker {
         endangered.clear();
         isDiskFull = text.contains(Fault.FULL_DISK.toString());
       }
-      case ENDANGERED -> endangered.add(who);
+      case ENDANGERED -> endangered.add(actor);
       case DUE -> topics.forEach(Checker::makeDue);
       case DEADLINE -> onDeadline();
       case STUCK -> violate(Rule.STUCK, 1, text);
-      case STOPPED -> onStopped(who, number, text);
+      case STOPPED -> onStopped(actor, number, text);
       case ALARM -> {
         if (text.equals("replica-differs")) {
-          violate(Rule.DIFFERS, 1, who + " has raised the alarm replica-differs");
+          violate(Rule.DIFFERS, 1, actor + " has raised the alarm replica-differs");
         }
       }
       case CONNECTED -> {
-        if (connacks.merge(who, 1, Integer::sum) > 1 && number == 0) {
-          violate(Rule.SESSION, 1, text + " does not know the session of " + who);
+        if (connacks.merge(actor, 1, Integer::sum) > 1 && number == 0) {
+          violate(Rule.SESSION, 1, text + " does not know the session of " + actor);
         }
       }
-      case SUBSCRIBED -> receivers.add(receiver(who));
+      case SUBSCRIBED -> receivers.add(receiver(actor));
       case SENT -> topic(text).sent = Math.max(topic(text).sent, number);
       case ACKED, DIED -> {
         topic(text).owed.set(number);
@@ -102,25 +102,25 @@ public final class Checker {
           topic(text).mayBeLate.set(number);
         }
       }
-      case RECEIVED -> onReceived(who, text, number);
-      case FOLLOWED -> onFollowed(who, text, number);
-      case READING -> oldestAllowed.put(who, topic(text).lastOwed());
+      case RECEIVED -> onReceived(actor, text, number);
+      case FOLLOWED -> onFollowed(actor, text, number);
+      case READING -> oldestAllowed.put(actor, topic(text).lastOwed());
       case READ -> {
         topic(text).isReadAwaited = false;
-        onRead(who, text, number);
+        onRead(actor, text, number);
       }
-      case MISSED -> onRead(who, text, 0);
-      case USING -> usesOld.put(who, number < connacks.getOrDefault(who, 0));
+      case MISSED -> onRead(actor, text, 0);
+      case USING -> usesOld.put(actor, number < connacks.getOrDefault(actor, 0));
       case USED -> {
-        if (usesOld.getOrDefault(who, false)) {
+        if (usesOld.getOrDefault(actor, false)) {
           violate(
               Rule.OWNERS,
               1,
               "connection %d of %s used the session after a newer one had taken it over"
-                  .formatted(number, who));
+                  .formatted(number, actor));
         }
       }
-      case GARBLED -> violate(Rule.GARBLED, 1, who + " got " + text);
+      case GARBLED -> violate(Rule.GARBLED, 1, actor + " got " + text);
       case HEALED, NOTE -> {}
     }
   }
@@ -129,17 +129,18 @@ public final class Checker {
     return topics.computeIfAbsent(name, _ -> new Topic());
   }
 
-  private static String receiver(String who) {
-    return who.split("/", 2)[0];
+  private static String receiver(String actor) {
+    return actor.split("/", 2)[0];
   }
 
-  private void onReceived(String who, String name, int number) {
+  private void onReceived(String actor, String name, int number) {
     Topic topic = topic(name);
-    String receiver = receiver(who);
+    String receiver = receiver(actor);
     BitSet received = topic.receivedBy(receiver);
     boolean isWill = name.equals(Topics.WILLS);
     if (number > topic.sent) {
-      violate(Rule.GARBLED, 1, "%s got #%d of %s, which nobody sent".formatted(who, number, name));
+      violate(
+          Rule.GARBLED, 1, "%s got #%d of %s, which nobody sent".formatted(actor, number, name));
     } else if (received.get(number)) {
       if (Topics.qos(name) == 2) {
         violate(
@@ -149,34 +150,35 @@ public final class Checker {
       }
     } else if (number < received.length()
         && !isWill
-        && receiver.equals(who)
+        && receiver.equals(actor)
         && !topic.mayBeLate.get(number)) {
       violate(
           Rule.ORDER,
           1,
-          "%s got #%d of %s after #%d".formatted(who, number, name, received.length() - 1));
+          "%s got #%d of %s after #%d".formatted(actor, number, name, received.length() - 1));
     }
     received.set(number);
   }
 
   /// MQTT allows going back, if all later messages follow again.
-  private void onFollowed(String who, String name, int number) {
-    int last = followed.getOrDefault(who, 0);
+  private void onFollowed(String actor, String name, int number) {
+    int last = followed.getOrDefault(actor, 0);
     if (number > last + 1) {
-      violate(Rule.ORDER, 1, "%s got #%d of %s right after #%d".formatted(who, number, name, last));
+      violate(
+          Rule.ORDER, 1, "%s got #%d of %s right after #%d".formatted(actor, number, name, last));
     }
-    followed.put(who, number);
+    followed.put(actor, number);
   }
 
   /// @param number 0: it got no message
-  private void onRead(String who, String name, int number) {
-    int oldest = oldestAllowed.getOrDefault(who, 0);
+  private void onRead(String actor, String name, int number) {
+    int oldest = oldestAllowed.getOrDefault(actor, 0);
     if (number < oldest && !topic(name).mayBeLate.get(number)) {
       violate(
           Rule.STALE,
           1,
           "%s got %s of %s, but #%d was acknowledged before it subscribed"
-              .formatted(who, number == 0 ? "nothing" : "#" + number, name, oldest));
+              .formatted(actor, number == 0 ? "nothing" : "#" + number, name, oldest));
     }
   }
 
@@ -210,7 +212,10 @@ public final class Checker {
   long backlog() {
     return topics.values().stream()
         .mapToLong(
-            topic -> receivers.stream().mapToLong(one -> missing(topic, one).cardinality()).sum())
+            topic ->
+                receivers.stream()
+                    .mapToLong(receiver -> missing(topic, receiver).cardinality())
+                    .sum())
         .sum();
   }
 
@@ -252,7 +257,7 @@ public final class Checker {
 
   private void violate(Rule rule, int count, String detail) {
     counts.merge(rule, count, Integer::sum);
-    if (violations.stream().filter(kept -> kept.rule() == rule).count() < KEPT_MAX) {
+    if (violations.stream().filter(violation -> violation.rule() == rule).count() < KEPT_MAX) {
       violations.add(new Violation(millis, rule, detail));
     }
   }

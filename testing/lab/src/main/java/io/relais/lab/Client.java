@@ -28,26 +28,26 @@ record Client(String role, int number, Options options, History history) {
 
   /// A CONNECT with a clean session.
   Connecting connecting(String clientId) {
-    var how = new Connecting(version(), clientId).keepAlive(Connection.KEEP_ALIVE_SECONDS);
+    var builder = new Connecting(version(), clientId).keepAlive(Connection.KEEP_ALIVE_SECONDS);
     if (options.username != null) {
-      how.username(options.username);
+      builder.username(options.username);
     }
     if (options.password != null) {
-      how.password(options.password);
+      builder.password(options.password);
     }
-    return how;
+    return builder;
   }
 
   /// Connects to any node, like a client behind a load balancer without health checks.
-  Connection connect(Connecting how) throws IOException {
-    return new Connection(1 + ThreadLocalRandom.current().nextInt(options.nodes), how.packet());
+  Connection connect(Connecting builder) throws IOException {
+    return new Connection(1 + ThreadLocalRandom.current().nextInt(options.nodes), builder.packet());
   }
 
   /// Connects with its persistent session.
   Connection resume() throws IOException {
-    Connecting how = connecting(name()).resuming();
+    Connecting builder = connecting(name()).resuming();
     Connection connection =
-        connect(version().isV5() ? how.sessionExpiry(SESSION_EXPIRY_SECONDS) : how);
+        connect(version().isV5() ? builder.sessionExpiry(SESSION_EXPIRY_SECONDS) : builder);
     record(Kind.CONNECTED, connection.isSessionPresent() ? 1 : 0, connection.node());
     return connection;
   }

@@ -51,8 +51,8 @@ final class Clients {
     start("group/g", 3, client -> subscriber(client, "$share/group/", () -> false));
   }
 
-  private Threads.Step subscriber(Client client, String prefix, BooleanSupplier staysAway) {
-    var subscriber = new Subscriber(client, prefix, staysAway);
+  private Threads.Step subscriber(Client client, String prefix, BooleanSupplier staysOffline) {
+    var subscriber = new Subscriber(client, prefix, staysOffline);
     subscribers.add(subscriber);
     return subscriber::visit;
   }
@@ -79,18 +79,24 @@ final class Clients {
   }
 
   void startOthers() {
-    DoubleSupplier each =
+    DoubleSupplier ratePerPublisher =
         () ->
             (double) (isLight ? Math.min(options.rate, Options.LIGHT_RATE) : options.rate)
                 / PUBLISHERS;
-    start("p", PUBLISHERS, one -> new Publisher(one, Topics.DATA + one.name() + "/", each)::visit);
     start(
-        "writer", 1, one -> new Publisher(one, Topics.RETAINED, () -> RETAINED_PER_SECOND)::visit);
-    start("keeper", 1, one -> () -> retainOnce(one));
-    start("reader", options.nodes, one -> () -> readRetained(one));
-    start("rival", 2, one -> new Rival(one)::visit);
-    start("mortal", 6, one -> () -> liveAndDie(one));
-    start(new Client("pair", 2, options, history), one -> new Pair(one)::visit);
+        "p",
+        PUBLISHERS,
+        client ->
+            new Publisher(client, Topics.DATA + client.name() + "/", ratePerPublisher)::visit);
+    start(
+        "writer",
+        1,
+        client -> new Publisher(client, Topics.RETAINED, () -> RETAINED_PER_SECOND)::visit);
+    start("keeper", 1, client -> () -> retainOnce(client));
+    start("reader", options.nodes, client -> () -> readRetained(client));
+    start("rival", 2, client -> new Rival(client)::visit);
+    start("mortal", 6, client -> () -> liveAndDie(client));
+    start(new Client("pair", 2, options, history), client -> new Pair(client)::visit);
   }
 
   private void start(String prefix, int count, Function<Client, Threads.Step> role) {
@@ -125,7 +131,8 @@ final class Clients {
       client.record(Kind.SENT, 1, Topics.KEPT);
       connection.send(new Packet.Publish(false, 1, true, Topics.KEPT, 1, Properties.NONE, payload));
       long until = System.nanoTime() + Connection.ANSWER_MAX.toNanos();
-      if (connection.receive(until) instanceof Packet.Puback answer && !answer.reason().isError()) {
+      if (connection.receive(until) instanceof Packet.Puback response
+          && !response.reason().isError()) {
         client.record(Kind.ACKED, 1, Topics.KEPT);
         isKept = true;
       }
@@ -155,13 +162,15 @@ final class Clients {
   /// A message that is published just then may come in place of the retained one.
   ///
   /// @return how many messages of both kinds have arrived
-  private static int readUntil(Class<? extends Packet> answer, Connection from, Client client)
+  private static int readUntil(Class<? extends Packet> response, Connection from, Client client)
       throws IOException {
     int messages = 0;
     long until = System.nanoTime() + Connection.ANSWER_MAX.toNanos();
-    for (Packet next = from.receive(until); !answer.isInstance(next); next = from.receive(until)) {
+    for (Packet next = from.receive(until);
+        !response.isInstance(next);
+        next = from.receive(until)) {
       if (System.nanoTime() > until) {
-        throw new IOException(from.node() + " sends no " + answer.getSimpleName());
+        throw new IOException(from.node() + " sends no " + response.getSimpleName());
       }
       if (next instanceof Packet.Publish message) {
         messages++;
@@ -183,16 +192,16 @@ final class Clients {
   /// Connects with a new client ID and a will. It never sends DISCONNECT, and never comes back.
   private void liveAndDie(Client client) throws IOException {
     int number = wills.incrementAndGet();
-    Connecting how = client.connecting("mortal-" + number);
+    Connecting builder = client.connecting("mortal-" + number);
     var properties = Properties.builder();
     if (client.version().isV5()) {
-      how.sessionExpiry(number % 2 * 30L);
+      builder.sessionExpiry(number % 2 * 30L);
       properties.add(Property.WILL_DELAY_INTERVAL, (long) (number % 3));
     }
     byte[] payload = Topics.payload(Topics.WILLS, number);
-    how.will(new Packet.Will(Topics.WILLS, payload, 2, false, properties.build()));
+    builder.will(new Packet.Will(Topics.WILLS, payload, 2, false, properties.build()));
     client.record(Kind.SENT, number, Topics.WILLS);
-    Connection connection = client.connect(how);
+    Connection connection = client.connect(builder);
     try (connection) {
       idle(connection, Client.leavingNanos());
     } finally {

@@ -59,8 +59,8 @@ final class Cluster {
             ? options.configuration
             : Files.writeString(home.resolve("empty.yaml"), "{}\n");
     for (int number = 1; number <= options.nodes; number++) {
-      int own = number;
-      nodes.add(new Node(number, home, network, dns, history, program, () -> settings(own)));
+      int nodeNumber = number;
+      nodes.add(new Node(number, home, network, dns, history, program, () -> settings(nodeNumber)));
     }
   }
 
@@ -156,8 +156,8 @@ final class Cluster {
         .forEach(name -> history.record(node.name(), Kind.ALARM, 0, name));
   }
 
-  void awaitReady(List<Node> some) throws InterruptedException, Stuck {
-    for (Node node : some) {
+  void awaitReady(List<Node> awaitedNodes) throws InterruptedException, Stuck {
+    for (Node node : awaitedNodes) {
       insist(
           node + " is not ready",
           () -> {

@@ -82,7 +82,7 @@ final class Connection implements AutoCloseable {
             1,
             Properties.NONE,
             filters.stream()
-                .map(one -> new Packet.Subscription(one, qos, false, false, 0))
+                .map(filter -> new Packet.Subscription(filter, qos, false, false, 0))
                 .toList()));
   }
 

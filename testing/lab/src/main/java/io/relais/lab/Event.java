@@ -77,8 +77,18 @@ public record Event(long millis, String who, Kind kind, int number, String text)
 
   public String line() {
     String fraction = Long.toString(1_000 + millis % 1_000).substring(1);
-    String what = kind.name().toLowerCase(Locale.ROOT);
-    return (millis / 1_000 + "." + fraction + " " + who + " " + what + " " + number + " " + text)
+    String kindName = kind.name().toLowerCase(Locale.ROOT);
+    return (millis / 1_000
+            + "."
+            + fraction
+            + " "
+            + who
+            + " "
+            + kindName
+            + " "
+            + number
+            + " "
+            + text)
         .replace('\n', ' ')
         .strip();
   }

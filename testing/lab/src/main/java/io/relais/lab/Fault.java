@@ -42,8 +42,8 @@ enum Fault {
   /// Whether it ends or pauses processes, or [#isRolling]. A round has at most one such fault.
   final boolean endsNodes;
 
-  Fault(boolean endsNodes) {
-    this.endsNodes = endsNodes;
+  Fault(boolean stopsNodes) {
+    this.endsNodes = stopsNodes;
   }
 
   /// The faults that can be repeated.

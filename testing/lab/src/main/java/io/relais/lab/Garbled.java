@@ -6,7 +6,7 @@ import java.io.IOException;
 final class Garbled extends IOException {
   private static final long serialVersionUID = 1;
 
-  Garbled(String what) {
-    super(what);
+  Garbled(String message) {
+    super(message);
   }
 }

@@ -24,15 +24,15 @@ final class History implements AutoCloseable {
     file = Files.newBufferedWriter(path);
   }
 
-  synchronized void record(String who, Kind kind, int number, String text) {
+  synchronized void record(String actor, Kind kind, int number, String text) {
     if (closed) {
       return; // the run is over, and its clients are ending
     }
-    var event = new Event((System.nanoTime() - startNanos) / 1_000_000, who, kind, number, text);
+    var event = new Event((System.nanoTime() - startNanos) / 1_000_000, actor, kind, number, text);
     try {
       file.write(event.line());
       file.newLine();
-      if (who.equals(Lab.NAME)) {
+      if (actor.equals(Lab.NAME)) {
         file.flush();
       }
     } catch (IOException e) {
@@ -41,12 +41,12 @@ final class History implements AutoCloseable {
     checker.accept(event);
   }
 
-  void note(String who, String text) {
-    record(who, Kind.NOTE, 0, text);
+  void note(String actor, String text) {
+    record(actor, Kind.NOTE, 0, text);
   }
 
-  synchronized <T> T ask(Function<Checker, T> question) {
-    return question.apply(checker);
+  synchronized <T> T ask(Function<Checker, T> query) {
+    return query.apply(checker);
   }
 
   @Override

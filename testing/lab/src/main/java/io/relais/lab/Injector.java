@@ -65,39 +65,40 @@ final class Injector {
   /// @return what it has done
   String inject(Fault fault) throws IOException, InterruptedException, Stuck {
     List<Node> victims = victims();
-    Node one = victims.getFirst();
+    Node victim = victims.getFirst();
     var procedures = new Procedures(cluster, program, leader);
     var sicknesses = new Sicknesses(cluster, random);
     return switch (fault) {
-      case KILL -> kill(List.of(one));
+      case KILL -> kill(List.of(victim));
       case KILL_MAJORITY -> kill(voters(victims, cluster.voters().size() / 2 + 1));
       case KILL_ALL -> kill(victims);
-      case KILL_STARTING -> killWhileStarting(one);
-      case PAUSE -> pause(one);
-      case POWER_CUT -> cutPower(List.of(one), SLOW_SYNC);
+      case KILL_STARTING -> killWhileStarting(victim);
+      case PAUSE -> pause(victim);
+      case POWER_CUT -> cutPower(List.of(victim), SLOW_SYNC);
       case POWER_CUT_ALL -> cutPower(victims, ENDLESS_SYNC);
-      case LOST_DATA -> loseData(one);
-      case UNPLUG -> damage(Damage.cut(touches(one)), "cuts " + told(one) + " off from everybody");
+      case LOST_DATA -> loseData(victim);
+      case UNPLUG ->
+          damage(Damage.cut(touches(victim)), "cuts " + told(victim) + " off from everybody");
       case PARTITION -> partition(voters(victims, cluster.voters().size() / 2));
-      case PARTIAL_PARTITION -> cutLink(one, victims.get(1));
-      case ONE_WAY -> cutOneWay(one);
-      case DELAY -> impair(one, 0, random.nextInt(20, 300));
-      case LOSS -> impair(one, random.nextInt(2, 30), 0);
-      case SLOW_DISK -> slowDisk(one);
-      case FULL_DISK -> fillDisk(one);
-      case FAILING_DISK -> failDisk(one);
-      case CLOCK_JUMP -> moveClock(one);
-      case HUNG_DISK -> hangDisk(one);
-      case BLOCKED_PORT -> blockPort(one);
+      case PARTIAL_PARTITION -> cutLink(victim, victims.get(1));
+      case ONE_WAY -> cutOneWay(victim);
+      case DELAY -> impair(victim, 0, random.nextInt(20, 300));
+      case LOSS -> impair(victim, random.nextInt(2, 30), 0);
+      case SLOW_DISK -> slowDisk(victim);
+      case FULL_DISK -> fillDisk(victim);
+      case FAILING_DISK -> failDisk(victim);
+      case CLOCK_JUMP -> moveClock(victim);
+      case HUNG_DISK -> hangDisk(victim);
+      case BLOCKED_PORT -> blockPort(victim);
       case ROLLING_RESTART -> procedures.restartInTurn();
       case UPGRADE -> procedures.upgrade(options.previousProgram());
-      case MOVE -> procedures.move(random.nextBoolean() ? victims : List.of(one));
+      case MOVE -> procedures.move(random.nextBoolean() ? victims : List.of(victim));
       case LOST_MAJORITY -> procedures.loseMajority();
       case NEW_AUTHORITY -> procedures.changeAuthority();
-      case BIT_FLIP -> sicknesses.flipBit(one, victims.get(1));
-      case SNAPSHOTS -> sicknesses.restoreSnapshots(one);
+      case BIT_FLIP -> sicknesses.flipBit(victim, victims.get(1));
+      case SNAPSHOTS -> sicknesses.restoreSnapshots(victim);
       case DNS_OUTAGE -> sicknesses.failDns(leader);
-      case LARGE_MESSAGE -> procedures.publishLarge(one, network, client);
+      case LARGE_MESSAGE -> procedures.publishLarge(victim, network, client);
     };
   }
 
@@ -247,10 +248,10 @@ final class Injector {
 
   // ---- the network
 
-  private String damage(Damage damage, String told) {
+  private String damage(Damage damage, String description) {
     repairs.push(network.add(damage)::run);
     effect = damage::hasHit;
-    return told;
+    return description;
   }
 
   private static BiPredicate<Integer, Integer> touches(Node node) {
@@ -269,17 +270,17 @@ final class Injector {
         "cuts " + told(minority) + " off from the other nodes");
   }
 
-  private String cutLink(Node one, Node other) {
+  private String cutLink(Node node, Node other) {
     return damage(
-        Damage.cut(touches(one).and(touches(other))),
-        "cuts the link between " + told(one) + " and " + told(other));
+        Damage.cut(touches(node).and(touches(other))),
+        "cuts the link between " + told(node) + " and " + told(other));
   }
 
   private String cutOneWay(Node node) {
-    boolean isDeaf = random.nextBoolean();
+    boolean dropsInbound = random.nextBoolean();
     return damage(
-        cutBetweenNodes((from, to) -> (isDeaf ? to : from) == node.number()),
-        isDeaf
+        cutBetweenNodes((from, to) -> (dropsInbound ? to : from) == node.number()),
+        dropsInbound
             ? "drops what the other nodes send to " + told(node)
             : "drops what " + told(node) + " sends to the other nodes");
   }
@@ -321,9 +322,9 @@ final class Injector {
     return "lets the syncs of " + told(node) + " hang";
   }
 
-  private void slowSyncs(Node node, Duration each) {
+  private void slowSyncs(Node node, Duration syncDuration) {
     FaultyDisk disk = disk(node);
-    disk.slowSyncs(each);
+    disk.slowSyncs(syncDuration);
     long before = disk.syncs();
     effect = () -> disk.syncs() > before;
   }
@@ -333,9 +334,9 @@ final class Injector {
     if (mebibytes == 1) {
       node.endanger();
     }
-    long said = node.outputBytes();
+    long outputPosition = node.outputBytes();
     disk(node).free((long) mebibytes << 20);
-    effect = () -> node.outputFrom(said).contains("MiB free");
+    effect = () -> node.outputFrom(outputPosition).contains("MiB free");
     return "leaves %d MiB free on the disk of %s".formatted(mebibytes, told(node));
   }
 

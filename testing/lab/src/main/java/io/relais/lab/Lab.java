@@ -167,30 +167,30 @@ final class Lab {
   private void awaitEffect(Fault fault, Injector injector, boolean isFirst)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + (isFirst ? EFFECT_MAX.toNanos() : 0);
-    String why = "";
+    String reason = "";
     do {
       try {
         if (injector.hasEffect() || hasFailed()) {
           return;
         }
       } catch (IOException e) {
-        why = " (" + e + ")";
+        reason = " (" + e + ")";
       }
       Thread.sleep(CHECK_INTERVAL);
     } while (System.nanoTime() < end);
     if (isFirst) {
       throw new IOException(
-          "The fault " + fault + " has had no effect" + why + ", so this run proves nothing");
+          "The fault " + fault + " has had no effect" + reason + ", so this run proves nothing");
     }
     tell("sees no effect of " + fault + " behind the earlier fault");
   }
 
-  private void tell(String what) throws IOException {
-    history.note(NAME, what);
+  private void tell(String action) throws IOException {
+    history.note(NAME, action);
     long seconds = history.ask(checker -> checker.statistics().millis()) / 1_000;
-    out.printf(Locale.ROOT, "  %5d s  The lab %s.%n", seconds, what);
+    out.printf(Locale.ROOT, "  %5d s  The lab %s.%n", seconds, action);
     for (Node node : cluster.nodes()) {
-      node.tell(what);
+      node.tell(action);
     }
   }
 
@@ -202,9 +202,9 @@ final class Lab {
   }
 
   /// @return whether the condition came true in time
-  private boolean await(Duration most, BooleanSupplier condition)
+  private boolean await(Duration timeout, BooleanSupplier condition)
       throws IOException, InterruptedException {
-    long end = System.nanoTime() + most.toNanos();
+    long end = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       threads.requireAllRunning();
       if (System.nanoTime() > end) {

@@ -206,8 +206,8 @@ final class Node {
   }
 
   /// Writes what the lab does between the lines of the node.
-  synchronized void tell(String what) throws IOException {
-    Files.writeString(log, "--- the lab " + what + "\n", CREATE, APPEND);
+  synchronized void tell(String action) throws IOException {
+    Files.writeString(log, "--- the lab " + action + "\n", CREATE, APPEND);
   }
 
   synchronized void signal(String signal) {
@@ -221,13 +221,13 @@ final class Node {
   static void kill(List<Node> nodes) throws IOException, InterruptedException {
     List<Process> killed = new ArrayList<>();
     for (Node node : nodes) {
-      Process one = node.release();
-      if (one != null) {
-        killed.add(one.destroyForcibly());
+      Process nodeProcess = node.release();
+      if (nodeProcess != null) {
+        killed.add(nodeProcess.destroyForcibly());
       }
     }
-    for (Process one : killed) {
-      one.waitFor();
+    for (Process nodeProcess : killed) {
+      nodeProcess.waitFor();
     }
   }
 

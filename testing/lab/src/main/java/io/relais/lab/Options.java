@@ -174,9 +174,9 @@ final class Options {
     faults.forEach(names -> Plan.of(seed, names));
   }
 
-  private static void require(boolean condition, String otherwise) {
+  private static void require(boolean condition, String message) {
     if (!condition) {
-      throw new IllegalArgumentException(otherwise);
+      throw new IllegalArgumentException(message);
     }
   }
 

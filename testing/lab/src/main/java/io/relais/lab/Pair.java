@@ -45,9 +45,10 @@ final class Pair {
   }
 
   private void receive(Connection subscriber, long untilNanos) throws IOException {
-    while (subscriber.receive(untilNanos) instanceof Packet.Publish one) {
-      client.record(Kind.FOLLOWED, Topics.number(one.topic(), one.payload()), one.topic());
-      subscriber.send(new Packet.Puback(one.packetId(), ReasonCode.SUCCESS, Properties.NONE));
+    while (subscriber.receive(untilNanos) instanceof Packet.Publish message) {
+      client.record(
+          Kind.FOLLOWED, Topics.number(message.topic(), message.payload()), message.topic());
+      subscriber.send(new Packet.Puback(message.packetId(), ReasonCode.SUCCESS, Properties.NONE));
     }
   }
 }

@@ -24,7 +24,9 @@ record Plan(long seed, List<Fault> faults) {
       return new Plan(seed, List.of(fault));
     }
     List<Fault> others =
-        Fault.all().stream().filter(one -> !one.endsNodes && one != fault).toList();
+        Fault.all().stream()
+            .filter(candidate -> !candidate.endsNodes && candidate != fault)
+            .toList();
     return new Plan(seed, List.of(others.get(random.nextInt(others.size())), fault));
   }
 

@@ -77,11 +77,11 @@ final class Procedures {
     for (Node node : followers()) {
       node.replaceDisk();
     }
-    long said = leader.outputBytes();
+    long outputPosition = leader.outputBytes();
     for (Node node : cluster.voters()) {
       node.start();
     }
-    cluster.awaitOutput(leader, said, "run `relais cluster recover` on " + leader.name());
+    cluster.awaitOutput(leader, outputPosition, "run `relais cluster recover` on " + leader.name());
     leader.stop();
     leader.recover();
     leader.start();
@@ -110,8 +110,8 @@ final class Procedures {
       for (int bytes : List.of(LARGE_BYTES, 0)) { // the second deletes the first
         connection.send(
             new Packet.Publish(false, 1, true, Topics.LARGE, 1, Properties.NONE, new byte[bytes]));
-        if (!(connection.read(LARGE_MAX.toNanos()) instanceof Packet.Puback answer)
-            || answer.reason().isError()) {
+        if (!(connection.read(LARGE_MAX.toNanos()) instanceof Packet.Puback ack)
+            || ack.reason().isError()) {
           throw new IOException("it is not acknowledged");
         }
       }

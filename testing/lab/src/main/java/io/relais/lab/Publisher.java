@@ -41,13 +41,13 @@ final class Publisher {
   void visit() throws IOException {
     try (Connection connection = client.resume()) {
       inFlight.resend(this::onRepublish, connection::send);
-      long leaving = Client.leavingNanos();
+      long disconnectNanos = Client.leavingNanos();
       long next = System.nanoTime();
-      long answered = next;
-      for (long now = next; now < leaving; now = System.nanoTime()) {
+      long lastAckNanos = next;
+      for (long now = next; now < disconnectNanos; now = System.nanoTime()) {
         if (inFlight.size() == 0) {
-          answered = now;
-        } else if (now - answered > Connection.ANSWER_MAX.toNanos()) {
+          lastAckNanos = now;
+        } else if (now - lastAckNanos > Connection.ANSWER_MAX.toNanos()) {
           throw new IOException(connection.node() + " does not acknowledge");
         }
         if (now >= next) {
@@ -57,12 +57,12 @@ final class Publisher {
             publish(connection);
           }
         }
-        Packet answer = connection.receive(next);
-        if (answer != null) {
-          if (!inFlight.acknowledge(answer, this::onResult, connection::send)) {
-            throw connection.unexpected(answer);
+        Packet ack = connection.receive(next);
+        if (ack != null) {
+          if (!inFlight.acknowledge(ack, this::onResult, connection::send)) {
+            throw connection.unexpected(ack);
           }
-          answered = System.nanoTime();
+          lastAckNanos = System.nanoTime();
         }
       }
     }

@@ -128,7 +128,10 @@ final class Report {
           case INCOMPLETE -> "INCOMPLETE. The run ended before its last round was checked.";
         });
     all.forEach(
-        one -> line("- %s, at %.3f s: %s", one.rule().title, one.millis() / 1e3, one.detail()));
+        violation ->
+            line(
+                "- %s, at %.3f s: %s",
+                violation.rule().title, violation.millis() / 1e3, violation.detail()));
     boolean hasDropped =
         runs.stream()
             .flatMap(run -> run.statistics().rounds().stream())

@@ -37,8 +37,8 @@ final class Rival {
   private void use(Connection old, int number) throws IOException {
     client.record(Kind.USING, number, old.node());
     old.send(new Packet.Publish(false, 1, true, "lab/rival", 1, Properties.NONE, new byte[1]));
-    if (old.receive(System.nanoTime() + ANSWER_MAX.toNanos()) instanceof Packet.Puback answer
-        && !answer.reason().isError()) {
+    if (old.receive(System.nanoTime() + ANSWER_MAX.toNanos()) instanceof Packet.Puback ack
+        && !ack.reason().isError()) {
       client.record(Kind.USED, number, old.node());
     }
   }

@@ -35,7 +35,7 @@ final class Sicknesses {
   String flipBit(Node node, Node other) throws IOException, InterruptedException, Stuck {
     node.endanger();
     node.stop();
-    long said = node.outputBytes();
+    long outputPosition = node.outputBytes();
     String done;
     if (random.nextInt(3) == 0) {
       // In the first entry of a file, because damage at the end looks like a power cut.
@@ -56,7 +56,7 @@ final class Sicknesses {
         done += ", and given " + other + " an empty disk";
       }
     }
-    cluster.awaitOutput(node, said, REPAIRED);
+    cluster.awaitOutput(node, outputPosition, REPAIRED);
     return done;
   }
 
@@ -81,8 +81,8 @@ final class Sicknesses {
   /// Restores one node while the others run, or all nodes as the manual says: the newest first.
   String restoreSnapshots(Node node) throws IOException, InterruptedException, Stuck {
     boolean restoresAll = random.nextBoolean();
-    for (Node each : restoresAll ? cluster.nodes() : List.of(node)) {
-      each.takeSnapshot();
+    for (Node target : restoresAll ? cluster.nodes() : List.of(node)) {
+      target.takeSnapshot();
       Thread.sleep(BETWEEN_SNAPSHOTS);
     }
     if (!restoresAll) {
@@ -117,17 +117,17 @@ final class Sicknesses {
   String failDns(Node leader) throws IOException, InterruptedException, Stuck {
     boolean hangs = random.nextBoolean();
     Node follower = except(leader).getFirst();
-    long said = follower.outputBytes();
+    long outputPosition = follower.outputBytes();
     if (hangs) {
       cluster.dns().hang();
     } else {
       cluster.dns().fail();
     }
     try {
-      cluster.awaitOutput(follower, said, "last known address");
-      said = follower.outputBytes();
+      cluster.awaitOutput(follower, outputPosition, "last known address");
+      outputPosition = follower.outputBytes();
       Node.kill(List.of(leader));
-      cluster.awaitOutput(follower, said, "leads the cluster");
+      cluster.awaitOutput(follower, outputPosition, "leads the cluster");
       cluster.awaitReady(except(leader));
     } finally {
       cluster.dns().repair();

@@ -4,7 +4,7 @@ package io.relais.lab;
 final class Stuck extends Exception {
   private static final long serialVersionUID = 1;
 
-  Stuck(String what) {
-    super(what);
+  Stuck(String message) {
+    super(message);
   }
 }

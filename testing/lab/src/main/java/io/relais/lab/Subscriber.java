@@ -22,10 +22,10 @@ final class Subscriber {
   private volatile boolean subscribed;
 
   /// @param prefix before each filter, like `$share/group/`
-  Subscriber(Client client, String prefix, BooleanSupplier staysAway) {
+  Subscriber(Client client, String prefix, BooleanSupplier staysOffline) {
     this.client = client;
     this.filters = List.of(prefix + Topics.DATA + "#", prefix + Topics.WILLS);
-    this.staysAway = staysAway;
+    this.staysAway = staysOffline;
   }
 
   boolean isSubscribed() {
@@ -40,8 +40,8 @@ final class Subscriber {
       if (!subscribed) {
         connection.subscribe(2, filters);
       }
-      long leaving = Client.leavingNanos();
-      while (System.nanoTime() < leaving && !staysAway.getAsBoolean()) {
+      long disconnectNanos = Client.leavingNanos();
+      while (System.nanoTime() < disconnectNanos && !staysAway.getAsBoolean()) {
         Packet packet = connection.receive(System.nanoTime() + CHECK_INTERVAL_NANOS);
         if (packet != null) {
           onPacket(connection, packet);

@@ -29,9 +29,9 @@ public final class WeakeningAgent {
     String name = WeakeningAgent.class.getName().replace('.', '/') + ".class";
     Path file = folder.resolve("agent.jar");
     try (var jar = new JarOutputStream(Files.newOutputStream(file), manifest);
-        InputStream own = WeakeningAgent.class.getResourceAsStream("/" + name)) {
+        InputStream agentClass = WeakeningAgent.class.getResourceAsStream("/" + name)) {
       jar.putNextEntry(new JarEntry(name));
-      own.transferTo(jar);
+      agentClass.transferTo(jar);
     }
     return file;
   }

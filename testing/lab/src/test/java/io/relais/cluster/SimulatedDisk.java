@@ -75,11 +75,11 @@ public final class SimulatedDisk {
   }
 
   void setDataAside() {
-    Map<String, InetAddress> kept = addresses;
+    Map<String, InetAddress> savedAddresses = addresses;
     boolean hadData = hasDataSetAside || isDamaged || !applied.equals(Position.NONE);
     Membership former = membership;
     erase();
-    addresses = kept;
+    addresses = savedAddresses;
     membership = former;
     hasDataSetAside = hadData;
   }

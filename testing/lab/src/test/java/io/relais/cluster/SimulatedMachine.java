@@ -110,7 +110,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   }
 
   @Override
-  public EntryApplier openData(Membership own) {
+  public EntryApplier openData(Membership membership) {
     if (disk.checkpoint.at().index() > disk.applied.index()) { // it was downloaded
       disk.tables = SimulatedDisk.copyOf(disk.checkpoint.tables());
       disk.applied = disk.checkpoint.at();
@@ -137,8 +137,8 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   }
 
   @Override
-  public ReplicatedLog openLog(Membership own, ReplicatedLog.Replica replica) {
-    return surroundings.openLog(replica, own.phase() == Membership.Phase.CREATING);
+  public ReplicatedLog openLog(Membership membership, ReplicatedLog.Replica replica) {
+    return surroundings.openLog(replica, membership.phase() == Membership.Phase.CREATING);
   }
 
   @Override

@@ -65,7 +65,7 @@ record CompiledFile(
     // Then even a private field matters, because it can hide an inherited one.
     boolean inherits =
         Stream.concat(type.superclass().stream(), type.interfaces().stream())
-            .anyMatch(above -> !above.asInternalName().startsWith("java/lang/"));
+            .anyMatch(supertype -> !supertype.asInternalName().startsWith("java/lang/"));
     return ClassFile.of(ClassFile.ConstantPoolSharingOption.NEW_POOL)
         .transformClass(
             type,
@@ -81,7 +81,7 @@ record CompiledFile(
                 case InnerClassesAttribute nested ->
                     nested.classes().stream()
                         .filter(entry -> entry.innerClass().equals(type.thisClass()))
-                        .forEach(own -> out.with(InnerClassesAttribute.of(own)));
+                        .forEach(innerClass -> out.with(InnerClassesAttribute.of(innerClass)));
                 default -> out.with(element);
               }
             });

@@ -137,9 +137,9 @@ final class Maven {
     return Files.exists(file) && Files.readString(file).equals(text);
   }
 
-  private void run(String what, Collection<Path> modules, String... arguments)
+  private void run(String purpose, Collection<Path> modules, String... arguments)
       throws IOException, InterruptedException, BuildException {
-    System.err.println("relais: asking Maven for " + what);
+    System.err.println("relais: asking Maven for " + purpose);
     List<String> command =
         new ArrayList<>(
             List.of("./mvnw", "-B", "-q", "-T2", "-Dunchecked", "-Pincremental", "-pl"));

@@ -18,8 +18,8 @@ final class Signatures {
   private final Map<String, Long> hashes = new HashMap<>();
   private final Map<String, List<String>> mentions = new HashMap<>();
 
-  Signatures(Collection<CompiledFile> upstream, Collection<CompiledFile> own) {
-    for (CompiledFile file : Stream.concat(upstream.stream(), own.stream()).toList()) {
+  Signatures(Collection<CompiledFile> upstream, Collection<CompiledFile> ownFiles) {
+    for (CompiledFile file : Stream.concat(upstream.stream(), ownFiles.stream()).toList()) {
       for (String name : file.declaredNames()) {
         hashes.merge(name, file.signatureHash(), Long::sum);
         mentions.computeIfAbsent(name, _ -> new ArrayList<>()).addAll(file.signatureNames());

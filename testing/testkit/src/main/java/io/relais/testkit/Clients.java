@@ -75,12 +75,12 @@ public final class Clients implements AutoCloseable {
 
   /// A client with an id of its own and a session that ends with the connection.
   public MqttSocket connected(ProtocolVersion version) {
-    return connected(version, how -> how);
+    return connected(version, options -> options);
   }
 
-  public MqttSocket connected(ProtocolVersion version, UnaryOperator<Connecting> how) {
+  public MqttSocket connected(ProtocolVersion version, UnaryOperator<Connecting> customizer) {
     MqttSocket socket = open(version);
-    socket.connect(id(), how);
+    socket.connect(id(), customizer);
     return socket;
   }
 

@@ -228,8 +228,8 @@ public final class FaultyDisk {
   }
 
   /// Makes each fsync slower.
-  public void slowSyncs(Duration each) {
-    set(SYNC_MILLIS, each.toMillis());
+  public void slowSyncs(Duration delay) {
+    set(SYNC_MILLIS, delay.toMillis());
   }
 
   /// Syncs succeed, but store nothing.
@@ -305,47 +305,50 @@ public final class FaultyDisk {
       @Nullable Path real,
       String inode,
       Path to,
-      Path shown,
+      Path displayDirectory,
       Remains remains,
       Random random,
       List<String> losses)
       throws IOException {
-    Path kept = image.resolve("dirs").resolve(inode);
-    for (String name : names(kept)) {
-      Path entry = kept.resolve(name);
-      Path now = real == null ? null : real.resolve(name);
-      Path told = shown.resolve(name);
-      if (remains == Remains.NAMES && (now == null || !Files.exists(now))) {
-        losses.add(told + " was removed, and so it stays");
+    Path durableDirectory = image.resolve("dirs").resolve(inode);
+    for (String name : names(durableDirectory)) {
+      Path entry = durableDirectory.resolve(name);
+      Path current = real == null ? null : real.resolve(name);
+      Path displayPath = displayDirectory.resolve(name);
+      if (remains == Remains.NAMES && (current == null || !Files.exists(current))) {
+        losses.add(displayPath + " was removed, and so it stays");
       } else if (Files.isSymbolicLink(entry)) {
         String child = Files.readSymbolicLink(entry).toString();
-        boolean same = now != null && Files.isDirectory(now) && inode(now).equals(child);
+        boolean same =
+            current != null && Files.isDirectory(current) && inode(current).equals(child);
         if (!same) {
-          losses.add(told + "/ is back");
+          losses.add(displayPath + "/ is back");
         }
         Files.createDirectory(to.resolve(name));
-        restore(same ? now : null, child, to.resolve(name), told, remains, random, losses);
-      } else if (now != null && isContentOf(entry, now)) {
-        content(entry, now, to.resolve(name), told, remains, random, losses);
-      } else if (remains == Remains.NAMES && now != null && Files.isRegularFile(now)) {
-        unsyncedName(now, to.resolve(name), told, random, losses);
+        restore(
+            same ? current : null, child, to.resolve(name), displayPath, remains, random, losses);
+      } else if (current != null && isContentOf(entry, current)) {
+        content(entry, current, to.resolve(name), displayPath, remains, random, losses);
+      } else if (remains == Remains.NAMES && current != null && Files.isRegularFile(current)) {
+        unsyncedName(current, to.resolve(name), displayPath, random, losses);
       } else {
-        losses.add(told + " is back as it was");
+        losses.add(displayPath + " is back as it was");
         Files.copy(entry, to.resolve(name));
       }
     }
     if (real != null) {
       for (String name : names(real)) {
         if (!Files.exists(to.resolve(name))) {
-          Path told = shown.resolve(name);
-          Path now = real.resolve(name);
+          Path displayPath = displayDirectory.resolve(name);
+          Path current = real.resolve(name);
           if (remains != Remains.NAMES) {
-            losses.add(told + " is gone, its directory was not synced");
-          } else if (Files.isDirectory(now)) {
+            losses.add(displayPath + " is gone, its directory was not synced");
+          } else if (Files.isDirectory(current)) {
             Files.createDirectory(to.resolve(name));
-            restore(now, inode(now), to.resolve(name), told, remains, random, losses);
+            restore(
+                current, inode(current), to.resolve(name), displayPath, remains, random, losses);
           } else {
-            unsyncedName(now, to.resolve(name), told, random, losses);
+            unsyncedName(current, to.resolve(name), displayPath, random, losses);
           }
         }
       }
@@ -353,41 +356,48 @@ public final class FaultyDisk {
   }
 
   /// Keeps a name that was not synced.
-  private void unsyncedName(Path now, Path to, Path told, Random random, List<String> losses)
+  private void unsyncedName(
+      Path current, Path to, Path displayPath, Random random, List<String> losses)
       throws IOException {
-    losses.add(told + " keeps its name, which was not synced");
-    Path content = image.resolve("files").resolve(inode(now));
+    losses.add(displayPath + " keeps its name, which was not synced");
+    Path content = image.resolve("files").resolve(inode(current));
     if (Files.exists(content)) {
-      content(content, now, to, told, Remains.NAMES, random, losses);
+      content(content, current, to, displayPath, Remains.NAMES, random, losses);
     } else {
       Files.createFile(to);
     }
   }
 
-  private boolean isContentOf(Path entry, Path now) throws IOException {
-    if (!Files.isRegularFile(now)) {
+  private boolean isContentOf(Path entry, Path current) throws IOException {
+    if (!Files.isRegularFile(current)) {
       return false;
     }
-    Path content = image.resolve("files").resolve(inode(now));
+    Path content = image.resolve("files").resolve(inode(current));
     return Files.exists(content) && Files.isSameFile(content, entry);
   }
 
   private static void content(
-      Path kept, Path now, Path to, Path told, Remains remains, Random random, List<String> losses)
+      Path durableCopy,
+      Path current,
+      Path to,
+      Path displayPath,
+      Remains remains,
+      Random random,
+      List<String> losses)
       throws IOException {
-    Files.copy(kept, to);
-    long durable = Files.size(kept);
-    long size = Files.size(now);
-    if (Files.mismatch(kept, now) >= 0) {
+    Files.copy(durableCopy, to);
+    long durable = Files.size(durableCopy);
+    long size = Files.size(current);
+    if (Files.mismatch(durableCopy, current) >= 0) {
       losses.add(
           "%s: %,d bytes are durable of %,d (they differ from byte %,d on)"
-              .formatted(told, durable, size, Files.mismatch(kept, now)));
+              .formatted(displayPath, durable, size, Files.mismatch(durableCopy, current)));
     }
     if (remains == Remains.STRICT || remains == Remains.NAMES) {
       return;
     }
-    overwrite(now, to, remains, random, losses);
-    String name = told.getFileName().toString();
+    overwrite(current, to, remains, random, losses);
+    String name = displayPath.getFileName().toString();
     boolean isLog = name.endsWith(".log") || name.startsWith("log_inprogress_");
     if (size <= durable || (remains == Remains.HOLES && !isLog)) {
       return;
@@ -395,7 +405,7 @@ public final class FaultyDisk {
     int tail = (int) Math.min(size - durable, 1 << 26);
     int whole = remains == Remains.HOLES ? tail : random.nextInt(tail + 1);
     byte[] bytes = new byte[whole];
-    try (FileChannel from = FileChannel.open(now, StandardOpenOption.READ)) {
+    try (FileChannel from = FileChannel.open(current, StandardOpenOption.READ)) {
       ByteBuffer part = ByteBuffer.wrap(bytes);
       while (part.hasRemaining() && from.read(part, durable + part.position()) >= 0) {
         // until all of it is read
@@ -424,13 +434,14 @@ public final class FaultyDisk {
   ///
   /// @param to has the contents of the last sync
   private static void overwrite(
-      Path now, Path to, Remains remains, Random random, List<String> losses) throws IOException {
-    long first = Files.mismatch(now, to);
-    int shared = Math.toIntExact(Math.min(Files.size(now), Files.size(to)));
+      Path current, Path to, Remains remains, Random random, List<String> losses)
+      throws IOException {
+    long first = Files.mismatch(current, to);
+    int shared = Math.toIntExact(Math.min(Files.size(current), Files.size(to)));
     if (first < 0 || first >= shared) {
       return;
     }
-    byte[] written = Files.readAllBytes(now);
+    byte[] written = Files.readAllBytes(current);
     byte[] stored = Files.readAllBytes(to);
     int block = remains == Remains.HOLES ? (int) PAGE_BYTES : SECTOR_BYTES;
     List<Integer> changed = new ArrayList<>();

@@ -91,10 +91,12 @@ public final class MqttSocket implements AutoCloseable {
     } catch (EOFException e) {
       last = new Closed(false, "closed amid a packet: " + e.getMessage());
     } catch (IOException e) {
-      String why = String.valueOf(e.getMessage());
+      String message = String.valueOf(e.getMessage());
       boolean reset =
-          why.contains("reset") || why.contains("Broken pipe") || why.contains("closed");
-      last = new Closed(reset, "closed: " + why);
+          message.contains("reset")
+              || message.contains("Broken pipe")
+              || message.contains("closed");
+      last = new Closed(reset, "closed: " + message);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       last = new Closed(false, "the reader was interrupted");
@@ -186,8 +188,8 @@ public final class MqttSocket implements AutoCloseable {
     return this;
   }
 
-  public MqttSocket sendConnect(String clientId, UnaryOperator<Connecting> how) {
-    return send(how.apply(new Connecting(version, clientId)).packet());
+  public MqttSocket sendConnect(String clientId, UnaryOperator<Connecting> customizer) {
+    return send(customizer.apply(new Connecting(version, clientId)).packet());
   }
 
   public MqttSocket sendPublish(String topic, String payload, int qos, int packetId) {
@@ -429,11 +431,11 @@ public final class MqttSocket implements AutoCloseable {
 
   /// Sends CONNECT, and waits for a successful CONNACK.
   public Packet.Connack connect(String clientId) {
-    return connect(clientId, how -> how);
+    return connect(clientId, options -> options);
   }
 
-  public Packet.Connack connect(String clientId, UnaryOperator<Connecting> how) {
-    sendConnect(clientId, how);
+  public Packet.Connack connect(String clientId, UnaryOperator<Connecting> customizer) {
+    sendConnect(clientId, customizer);
     Packet.Connack connack = expect(Packet.Connack.class);
     if (connack.reason() != ReasonCode.SUCCESS) {
       throw failure("expected the CONNECT to be accepted");
@@ -486,7 +488,7 @@ public final class MqttSocket implements AutoCloseable {
             .mapToObj(number -> publishing(topic, "" + number, 1, nextPacketId()))
             .toList();
     sendTogether(all.toArray(Packet[]::new));
-    all.forEach(one -> expectAck(PacketType.PUBACK, one.packetId()));
+    all.forEach(message -> expectAck(PacketType.PUBACK, message.packetId()));
     return this;
   }
 
@@ -569,9 +571,9 @@ public final class MqttSocket implements AutoCloseable {
     throw failure("no " + type.getSimpleName() + " among " + UNREAD_MAX + " packets");
   }
 
-  private void succeeded(boolean success, String what) {
+  private void succeeded(boolean success, String expected) {
     if (!success) {
-      throw failure("expected " + what);
+      throw failure("expected " + expected);
     }
   }
 
@@ -599,9 +601,9 @@ public final class MqttSocket implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private static void end(Ending how) {
+  private static void end(Ending action) {
     try {
-      how.run();
+      action.run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -609,27 +611,27 @@ public final class MqttSocket implements AutoCloseable {
 
   // Waiting
 
-  private Packet next(String what, Duration within) {
+  private Packet next(String expected, Duration within) {
     Packet waiting = aside.poll();
     if (waiting != null) {
       return waiting;
     }
-    Packet packet = nextOrEnd(what, within);
+    Packet packet = nextOrEnd(expected, within);
     if (packet == null) {
-      throw failure("expected " + what + ", but the connection ended");
+      throw failure("expected " + expected + ", but the connection ended");
     }
     return packet;
   }
 
   /// @return null if the server closed the connection
-  private @Nullable Packet nextOrEnd(String what, Duration within) {
+  private @Nullable Packet nextOrEnd(String expected, Duration within) {
     if (closed != null) {
       return null;
     }
     try {
       Event event = events.poll(within.toNanos(), TimeUnit.NANOSECONDS);
       if (event == null) {
-        throw failure("expected " + what + " within " + within + ", nothing came");
+        throw failure("expected " + expected + " within " + within + ", nothing came");
       }
       return take(event);
     } catch (InterruptedException e) {
@@ -694,7 +696,8 @@ public final class MqttSocket implements AutoCloseable {
     return String.join("\n", trace);
   }
 
-  AssertionError failure(String what) {
-    return new AssertionError(name + ": " + what + "; the conversation so far:\n" + conversation());
+  AssertionError failure(String problem) {
+    return new AssertionError(
+        name + ": " + problem + "; the conversation so far:\n" + conversation());
   }
 }

@@ -27,7 +27,7 @@ final class Neighbour implements AutoCloseable {
   Neighbour(Supplier<Link> links, String subscriberId) {
     this.links = links;
     subscriber = new MqttSocket("the neighbour's subscriber", links.get(), MQTT_3_1_1);
-    subscriber.connect(subscriberId, how -> how.keepAlive(0));
+    subscriber.connect(subscriberId, options -> options.keepAlive(0));
     subscriber.sendSubscribe(1, "#", 0);
     receiveOwnMessagesUntil(Packet.Suback.class);
   }
@@ -35,7 +35,7 @@ final class Neighbour implements AutoCloseable {
   void useClientId(String clientId) {
     if (namesakes.size() < NAMES_MAX) {
       var namesake = new MqttSocket("the neighbour's " + clientId, links.get(), MQTT_3_1_1);
-      namesake.connect(clientId, how -> how.persistent().keepAlive(0));
+      namesake.connect(clientId, options -> options.persistent().keepAlive(0));
       namesakes.add(namesake);
     }
   }

@@ -92,30 +92,30 @@ final class PacketWords {
         version = known;
       }
     }
-    Connecting how = new Connecting(version, unquoted(value("id=", "a client id")));
+    Connecting builder = new Connecting(version, unquoted(value("id=", "a client id")));
     while (peek() != null && !atProperty() && !words.get(at).equals("will")) {
       if (took("resuming")) {
-        how.resuming();
+        builder.resuming();
       } else if (took("bridge")) {
-        how.bridge();
+        builder.bridge();
       } else if (has("keep-alive=")) {
-        how.keepAlive(Integer.parseInt(value("keep-alive=", "seconds")));
+        builder.keepAlive(Integer.parseInt(value("keep-alive=", "seconds")));
       } else if (has("username=")) {
-        how.username(unquoted(value("username=", "a name")));
+        builder.username(unquoted(value("username=", "a name")));
       } else if (has("password=")) {
-        how.password(unquoted(value("password=", "a password")));
+        builder.password(unquoted(value("password=", "a password")));
       } else {
         throw new IllegalArgumentException("what is '" + peek() + "' in a CONNECT?");
       }
     }
-    how.properties(properties());
+    builder.properties(properties());
     if (took("will")) {
       Flags flags = flags();
       String topic = unquoted(next("the will's topic"));
       byte[] payload = bytes(next("the will's payload"));
-      how.will(new Packet.Will(topic, payload, flags.qos, flags.retain, properties()));
+      builder.will(new Packet.Will(topic, payload, flags.qos, flags.retain, properties()));
     }
-    return how.packet();
+    return builder.packet();
   }
 
   private Packet.Subscription subscription() {
@@ -222,21 +222,22 @@ final class PacketWords {
   }
 
   private boolean took(String word) {
-    boolean stands = word.equals(peek());
-    at += stands ? 1 : 0;
-    return stands;
+    boolean matches = word.equals(peek());
+    at += matches ? 1 : 0;
+    return matches;
   }
 
-  private String value(String start, String what) {
+  private String value(String start, String description) {
     if (!has(start)) {
-      throw new IllegalArgumentException("expected " + start + what + ", not '" + peek() + "'");
+      throw new IllegalArgumentException(
+          "expected " + start + description + ", not '" + peek() + "'");
     }
-    return next(what).substring(start.length());
+    return next(description).substring(start.length());
   }
 
-  private String next(String what) {
+  private String next(String description) {
     if (at == words.size()) {
-      throw new IllegalArgumentException("the line ends where " + what + " should stand");
+      throw new IllegalArgumentException("the line ends where " + description + " should stand");
     }
     return words.get(at++);
   }

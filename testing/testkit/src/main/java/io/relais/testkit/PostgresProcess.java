@@ -60,7 +60,7 @@ public final class PostgresProcess implements AutoCloseable {
             "postgres",
             command(line),
             directory,
-            said -> said.contains("ready to accept connections"));
+            outputLine -> outputLine.contains("ready to accept connections"));
     started.awaitReady();
     return started;
   }
@@ -69,7 +69,7 @@ public final class PostgresProcess implements AutoCloseable {
     try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
       Path home =
           versions
-              .filter(one -> Files.exists(one.resolve("bin/initdb")))
+              .filter(version -> Files.exists(version.resolve("bin/initdb")))
               .max(Comparator.naturalOrder())
               .orElseThrow();
       String user = IS_ROOT ? "setpriv --reuid=postgres --regid=postgres --clear-groups " : "";

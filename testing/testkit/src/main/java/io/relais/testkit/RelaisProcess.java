@@ -177,7 +177,7 @@ public final class RelaisProcess implements BrokerUnderTest {
   /// The class path of the program, without the libraries of the tests. A JVM would open them all.
   public static String classPath() {
     String cli = "tools/cli/" + Commands.buildFolder();
-    String own =
+    String cliEntry =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> entry.contains(cli))
             .findFirst()
@@ -186,7 +186,7 @@ public final class RelaisProcess implements BrokerUnderTest {
                     new IllegalStateException(
                         cli + " is not on the class path; add -am to Maven's options"));
     try {
-      return own
+      return cliEntry
           + File.pathSeparator
           + Files.readString(Commands.inRepository(cli + "/dependencies"));
     } catch (IOException e) {

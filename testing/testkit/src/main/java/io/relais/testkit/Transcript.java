@@ -143,9 +143,9 @@ public record Transcript(String name, List<String> lines) {
         case "SILENCE" -> socket.expectSilence();
         case "NOTHING-FROM" -> socket.expectNothingFrom(socket(words.get(1)));
         default -> {
-          String came = PacketText.of(socket.expectPacket(), socket.version());
-          if (!fits(client, words, PacketWords.split(came))) {
-            throw socket.failure("expected " + known(client, text) + "\nbut got  " + came);
+          String received = PacketText.of(socket.expectPacket(), socket.version());
+          if (!fits(client, words, PacketWords.split(received))) {
+            throw socket.failure("expected " + known(client, text) + "\nbut got  " + received);
           }
         }
       }
@@ -153,16 +153,16 @@ public record Transcript(String name, List<String> lines) {
 
     /// Word by word; `?` is any word, `key=?` any value, `key={new}` any value to remember, and
     /// `...` at the end any more words.
-    private boolean fits(String client, List<String> expected, List<String> came) {
+    private boolean fits(String client, List<String> expected, List<String> received) {
       for (int i = 0; i < expected.size(); i++) {
         String word = expected.get(i);
         if (word.equals("...")) {
           return true;
         }
-        if (i == came.size()) {
+        if (i == received.size()) {
           return false;
         }
-        String actual = came.get(i);
+        String actual = received.get(i);
         int equals = word.indexOf('=');
         String key = word.substring(0, equals + 1);
         String value = word.substring(equals + 1);
@@ -175,7 +175,7 @@ public record Transcript(String name, List<String> lines) {
           return false;
         }
       }
-      return expected.size() == came.size();
+      return expected.size() == received.size();
     }
 
     /// The text with the values of its variables; `{id}` in the line of a client is its client id.

@@ -49,8 +49,8 @@ public final class WebSocketClient {
     private static final long serialVersionUID = 1L;
     private final int status;
 
-    Refused(int status, String answer) {
-      super("the WebSocket handshake was answered with " + status + ": " + answer);
+    Refused(int status, String response) {
+      super("the WebSocket handshake was answered with " + status + ": " + response);
       this.status = status;
     }
 
@@ -80,15 +80,15 @@ public final class WebSocketClient {
     link.out().write(request.append("\r\n\r\n").toString().getBytes(ISO_8859_1));
     link.out().flush();
 
-    String answer = headers(link.in());
-    String[] lines = answer.split("\r\n");
+    String response = headers(link.in());
+    String[] lines = response.split("\r\n");
     String[] status = lines[0].split(" ", 3);
     if (status.length < 2 || !status[1].equals("101")) {
-      throw new Refused(status.length < 2 ? 0 : Integer.parseInt(status[1]), answer.strip());
+      throw new Refused(status.length < 2 ? 0 : Integer.parseInt(status[1]), response.strip());
     }
     String accept = value(lines, "sec-websocket-accept");
     if (!accept(key).equals(accept)) {
-      throw new IOException("Sec-WebSocket-Accept does not fit the key: " + answer);
+      throw new IOException("Sec-WebSocket-Accept does not fit the key: " + response);
     }
     return new WebSocketClient(link, value(lines, "sec-websocket-protocol"));
   }

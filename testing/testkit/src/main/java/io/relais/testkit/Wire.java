@@ -376,37 +376,37 @@ public final class Wire {
       return id;
     }
 
-    private int u8(String what) {
-      check(at < body.length, "the packet ends before its " + what);
+    private int u8(String field) {
+      check(at < body.length, "the packet ends before its " + field);
       return body[at++] & 0xFF;
     }
 
-    private int u16(String what) {
-      return u8(what) << 8 | u8(what);
+    private int u16(String field) {
+      return u8(field) << 8 | u8(field);
     }
 
-    private int variable(String what) {
+    private int variable(String field) {
       int value = 0;
       for (int shift = 0; ; shift += 7) {
-        check(shift <= 21, what + " takes more than four bytes");
-        int b = u8(what);
+        check(shift <= 21, field + " takes more than four bytes");
+        int b = u8(field);
         value |= (b & 0x7F) << shift;
         if (b < 0x80) {
-          check(b != 0 || shift == 0, what + " is not in its shortest form");
+          check(b != 0 || shift == 0, field + " is not in its shortest form");
           return value;
         }
       }
     }
 
-    private byte[] binary(String what) {
-      int length = u16(what);
-      check(at + length <= body.length, what + " reaches past the packet");
+    private byte[] binary(String field) {
+      int length = u16(field);
+      check(at + length <= body.length, field + " reaches past the packet");
       at += length;
       return Arrays.copyOfRange(body, at - length, at);
     }
 
-    private String string(String what) {
-      byte[] bytes = binary(what);
+    private String string(String field) {
+      byte[] bytes = binary(field);
       try {
         String text =
             UTF_8
@@ -414,10 +414,10 @@ public final class Wire {
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .decode(ByteBuffer.wrap(bytes))
                 .toString();
-        check(text.indexOf('\0') < 0, what + " holds U+0000");
+        check(text.indexOf('\0') < 0, field + " holds U+0000");
         return text;
       } catch (CharacterCodingException e) {
-        AssertionError wrong = wrong(what + " is not UTF-8");
+        AssertionError wrong = wrong(field + " is not UTF-8");
         wrong.initCause(e);
         throw wrong;
       }
@@ -433,12 +433,12 @@ public final class Wire {
       }
     }
 
-    private AssertionError wrong(String what) {
+    private AssertionError wrong(String problem) {
       int shown = Math.min(body.length, 64);
       return new AssertionError(
           "the server sent a wrong packet: %s (MQTT %s, at byte %d of the body; %s %s%s)"
               .formatted(
-                  what,
+                  problem,
                   version.label(),
                   at,
                   hex(firstByte),

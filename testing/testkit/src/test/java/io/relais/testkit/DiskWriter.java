@@ -20,13 +20,13 @@ public final class DiskWriter {
 
   public static void main(String[] steps) throws IOException {
     for (String step : steps) {
-      String said = "ok";
+      String result = "ok";
       try {
         carryOut(step.split(" "));
       } catch (IOException e) {
-        said = String.valueOf(e.getMessage()).replaceAll("^.*: ", "");
+        result = String.valueOf(e.getMessage()).replaceAll("^.*: ", "");
       }
-      System.out.println(said);
+      System.out.println(result);
     }
     System.out.println("done");
     int end = System.in.read();

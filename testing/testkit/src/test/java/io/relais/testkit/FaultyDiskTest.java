@@ -48,9 +48,9 @@ class FaultyDiskTest {
     writer.awaitReady();
     writer.kill();
     writer.awaitEnd(Duration.ofSeconds(10));
-    List<String> said = writer.output().lines().filter(line -> !line.equals("done")).toList();
+    List<String> output = writer.output().lines().filter(line -> !line.equals("done")).toList();
     writer.close();
-    return said;
+    return output;
   }
 
   private String text(String file) throws IOException {

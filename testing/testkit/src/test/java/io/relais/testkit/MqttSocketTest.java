@@ -48,7 +48,7 @@ class MqttSocketTest {
   void a_connect_has_the_bytes_of_the_standard() throws IOException {
     serve("20 03 00 00 00");
 
-    socket.connect("ab", how -> how.keepAlive(10).sessionExpiry(5).will("w", "x", 1, true));
+    socket.connect("ab", options -> options.keepAlive(10).sessionExpiry(5).will("w", "x", 1, true));
 
     assertThat(sent.toByteArray())
         .isEqualTo(
@@ -92,7 +92,7 @@ class MqttSocketTest {
   @Test
   void reserved_bits_of_the_server_are_noticed() throws IOException {
     serve("20 03 02 00 00");
-    socket.sendConnect("ab", how -> how);
+    socket.sendConnect("ab", options -> options);
 
     assertThatThrownBy(socket::expectPacket).hasMessageContaining("acknowledge flags");
   }
@@ -100,7 +100,7 @@ class MqttSocketTest {
   @Test
   void a_length_that_is_not_minimal_is_noticed() throws IOException {
     serve("20 83 00 00 00 00");
-    socket.sendConnect("ab", how -> how);
+    socket.sendConnect("ab", options -> options);
 
     assertThatThrownBy(socket::expectPacket).hasMessageContaining("shortest form");
   }

@@ -177,16 +177,16 @@ final class CertsCommand implements Runnable {
   }
 
   private Map<String, String> make() {
-    CertificateAuthority authority = authority();
+    CertificateAuthority ca = authority();
     Set<String> names = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", "::1"));
     names.addAll(hosts);
     Map<String, String> files = new LinkedHashMap<>();
-    files.put("ca.crt", authority.certificatePem());
-    CertificateAuthority.Issued server = authority.issueServer(new ArrayList<>(names));
+    files.put("ca.crt", ca.certificatePem());
+    CertificateAuthority.Issued server = ca.issueServer(new ArrayList<>(names));
     files.put("server.crt", server.certificatePem());
     files.put("server.key", server.keyPem());
     for (String client : clients) {
-      CertificateAuthority.Issued issued = authority.issueClient(client);
+      CertificateAuthority.Issued issued = ca.issueClient(client);
       files.put("client-" + client + ".crt", issued.certificatePem());
       files.put("client-" + client + ".key", issued.keyPem());
     }

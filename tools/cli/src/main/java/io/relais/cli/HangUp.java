@@ -13,13 +13,13 @@ final class HangUp {
 
   private HangUp() {}
 
-  /// @param then runs on a thread of its own for each signal
-  static void calls(Runnable then) {
+  /// @param action runs on a thread of its own for each signal
+  static void calls(Runnable action) {
     InvocationHandler handler =
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "handle" -> {
-                Thread.ofPlatform().name("relais-reload").start(then);
+                Thread.ofPlatform().name("relais-reload").start(action);
                 yield null;
               }
               case "equals" -> arguments != null && proxy == arguments[0];

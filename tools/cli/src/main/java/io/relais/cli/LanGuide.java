@@ -18,16 +18,16 @@ final class LanGuide {
 
   static void print(Relais node, PrintWriter out) {
     out.println();
-    List<InetAddress> own = ownAddresses(out);
+    List<InetAddress> hostAddresses = ownAddresses(out);
     String http = NodeProcess.scheme(node.isApiSecure());
-    out.println("Dashboard:  " + urls(http, node.api(), "/", own, "admin.bind"));
-    for (Relais.Serving one : node.serving()) {
-      if (one.address() instanceof InetSocketAddress at) {
-        ListenerConfiguration listener = one.listener();
+    out.println("Dashboard:  " + urls(http, node.api(), "/", hostAddresses, "admin.bind"));
+    for (Relais.Serving serving : node.serving()) {
+      if (serving.address() instanceof InetSocketAddress at) {
+        ListenerConfiguration listener = serving.listener();
         String label = listener.transport().isWebSocket() ? "WebSocket:  " : "MQTT:       ";
         out.println(
             label
-                + urls(scheme(listener), at, listener.path(), own, "listeners")
+                + urls(scheme(listener), at, listener.path(), hostAddresses, "listeners")
                 + access(listener));
       }
     }
@@ -52,7 +52,11 @@ final class LanGuide {
 
   /// @param key the configuration key that sets the address
   static String urls(
-      String scheme, InetSocketAddress bound, String path, List<InetAddress> own, String key) {
+      String scheme,
+      InetSocketAddress bound,
+      String path,
+      List<InetAddress> hostAddresses,
+      String key) {
     if (bound.getAddress().isLoopbackAddress()) {
       return "%s%s%s (only this machine: '%s' overrides --lan; remove it from your settings, or run `relais ctl config unset %s`)"
           .formatted(scheme, local(bound), path, key, key);
@@ -60,12 +64,12 @@ final class LanGuide {
     if (!bound.getAddress().isAnyLocalAddress()) {
       return scheme + local(bound) + path;
     }
-    if (own.isEmpty()) {
+    if (hostAddresses.isEmpty()) {
       return scheme + local(bound) + path + " (no IPv4 network found)";
     }
     return String.join(
         " or ",
-        own.stream()
+        hostAddresses.stream()
             .map(at -> scheme + new HostPort(at.getHostAddress(), bound.getPort()) + path)
             .toList());
   }

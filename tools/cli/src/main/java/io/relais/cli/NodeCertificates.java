@@ -86,13 +86,13 @@ final class NodeCertificates {
   }
 
   private CertificateAuthority newAuthority(String stillTrusted) throws IOException {
-    CertificateAuthority.Issued made =
+    CertificateAuthority.Issued created =
         CertificateAuthority.create(
                 "Relais cluster authority", CertificateAuthority.CLUSTER_LIFETIME)
             .kept();
     Files.createDirectories(dir);
-    write(TRUSTED, made.certificatePem() + stillTrusted);
-    write(KEY, made.keyPem());
+    write(TRUSTED, created.certificatePem() + stillTrusted);
+    write(KEY, created.keyPem());
     return kept();
   }
 
@@ -114,10 +114,10 @@ final class NodeCertificates {
     }
   }
 
-  private void issue(CertificateAuthority authority) throws IOException {
+  private void issue(CertificateAuthority ca) throws IOException {
     Instant end = Instant.now().plus(lifetime);
     for (String node : nodes) {
-      CertificateAuthority.Issued issued = authority.issueNode(node, end);
+      CertificateAuthority.Issued issued = ca.issueNode(node, end);
       write(file(node, ".key"), issued.keyPem());
       write(file(node, ".crt"), issued.certificatePem());
     }
@@ -126,8 +126,7 @@ final class NodeCertificates {
     out.println(
         "The certificates are valid for %d days. The certificate-expires alarm reminds you before they expire."
             .formatted(
-                Math.min(
-                    lifetime.toDays(), Duration.between(Instant.now(), authority.end()).toDays())));
+                Math.min(lifetime.toDays(), Duration.between(Instant.now(), ca.end()).toDays())));
   }
 
   private static String file(String node, String ending) {

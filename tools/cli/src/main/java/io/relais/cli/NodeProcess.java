@@ -101,8 +101,9 @@ final class NodeProcess {
   private static void halt(@Nullable Throwable failure, PrintWriter err) {
     boolean isBroken = failure != null && !Relais.isRemoval(failure);
     if (failure != null) {
-      String why = isBroken ? "stopped, because it can no longer store what it acknowledges: " : "";
-      err.println("relais: " + why + failure.getMessage());
+      String prefix =
+          isBroken ? "stopped, because it can no longer store what it acknowledges: " : "";
+      err.println("relais: " + prefix + failure.getMessage());
       err.flush();
     }
     Runtime.getRuntime().halt(isBroken ? Failures.FAILED : 0);
@@ -121,10 +122,10 @@ final class NodeProcess {
   static String readyMessage(List<Relais.Serving> serving, InetSocketAddress api, boolean secure) {
     List<String> all = new ArrayList<>();
     List<String> local = new ArrayList<>();
-    for (Relais.Serving one : serving) {
-      all.add(url(one));
-      if (one.listener().isLocal()) {
-        local.add(url(one));
+    for (Relais.Serving endpoint : serving) {
+      all.add(url(endpoint));
+      if (endpoint.listener().isLocal()) {
+        local.add(url(endpoint));
       }
     }
     String admin = scheme(secure) + new HostPort(api.getAddress().getHostAddress(), api.getPort());

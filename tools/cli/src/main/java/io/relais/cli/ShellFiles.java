@@ -34,8 +34,8 @@ final class ShellFiles {
   private static List<CommandLine> below(CommandLine command) {
     return command.getSubcommands().values().stream()
         .distinct()
-        .filter(one -> !one.getCommandSpec().helpCommand())
-        .filter(one -> !one.getCommandSpec().usageMessage().hidden())
+        .filter(subcommand -> !subcommand.getCommandSpec().helpCommand())
+        .filter(subcommand -> !subcommand.getCommandSpec().usageMessage().hidden())
         .toList();
   }
 
@@ -59,7 +59,9 @@ final class ShellFiles {
                 name(command),
                 roff(command.getCommandSpec().usageMessage().description()[0]),
                 body,
-                others.stream().map(one -> name(one) + "(1)").collect(Collectors.joining(", "))));
+                others.stream()
+                    .map(other -> name(other) + "(1)")
+                    .collect(Collectors.joining(", "))));
   }
 
   private static String name(CommandLine command) {
@@ -68,9 +70,9 @@ final class ShellFiles {
 
   private static String helpWithSubcommands(CommandLine command) {
     var text = new StringBuilder(help(command));
-    for (CommandLine one : below(command)) {
-      text.append(".SS ").append(roff(one.getCommandSpec().qualifiedName())).append('\n');
-      text.append(helpWithSubcommands(one));
+    for (CommandLine subcommand : below(command)) {
+      text.append(".SS ").append(roff(subcommand.getCommandSpec().qualifiedName())).append('\n');
+      text.append(helpWithSubcommands(subcommand));
     }
     return text.toString();
   }

@@ -396,17 +396,17 @@ final class StoreCommand implements Runnable {
             new InputStreamReader(
                 input == null ? System.in : FileArguments.read(input),
                 StandardCharsets.UTF_8.newDecoder()))) {
-      StoreFiles.Contents held = StoreFiles.importLines(path, lines, name);
+      StoreFiles.Contents contents = StoreFiles.importLines(path, lines, name);
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
           "Imported into %s: %d sessions, %d queued, %d retained and %d delayed messages, %d"
               + " users%n",
           path,
-          held.sessions(),
-          held.queuedMessages(),
-          held.retainedMessages(),
-          held.delayedMessages(),
-          held.users());
+          contents.sessions(),
+          contents.queuedMessages(),
+          contents.retainedMessages(),
+          contents.delayedMessages(),
+          contents.users());
       if (StoreFiles.lacksSecretKey(path)) {
         out.println(
             "WARNING: an export does not contain the encryption key for the stored secrets. Copy secret.key"

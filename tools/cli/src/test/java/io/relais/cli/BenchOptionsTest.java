@@ -40,10 +40,10 @@ class BenchOptionsTest {
           bench fan-in --publishers 3000 --subscribers 3000 | the 2000000 pairs that bench can track
           """)
   void a_wrong_option_ends_with_2_and_says_what_would_be_right(String command, String sentence) {
-    Ran ran = Ran.relais(command.split(" ", -1));
+    Ran result = Ran.relais(command.split(" ", -1));
 
-    assertThat(ran.code()).isEqualTo(2);
-    assertThat(ran.err()).contains(sentence);
+    assertThat(result.code()).isEqualTo(2);
+    assertThat(result.err()).contains(sentence);
   }
 
   @Test

@@ -23,7 +23,7 @@ class CertsCommandTest {
       throws IOException, GeneralSecurityException {
     Path dir = folder.resolve("certs");
 
-    Ran ran =
+    Ran result =
         Ran.relais(
             "certs",
             "--dir",
@@ -35,8 +35,8 @@ class CertsCommandTest {
             "--client",
             "ann");
 
-    assertThat(ran.code()).isZero();
-    assertThat(ran.out())
+    assertThat(result.code()).isZero();
+    assertThat(result.out())
         .contains("bind: 0.0.0.0:8883", "client-certificate: required", "mosquitto_pub");
     X509Certificate ca = certificate(dir.resolve("ca.crt"));
     X509Certificate server = certificate(dir.resolve("server.crt"));
@@ -60,11 +60,11 @@ class CertsCommandTest {
   void the_only_authority_of_a_cluster_is_not_reported_as_dropped() {
     Ran.relais("certs", "--cluster", "n1", "--dir", folder.toString());
 
-    Ran ran =
+    Ran result =
         Ran.relais("certs", "--cluster", "n1", "--dir", folder.toString(), "--drop-old-authority");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err()).contains("only one CA", "--new-authority");
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).contains("only one CA", "--new-authority");
   }
 
   @Test
@@ -95,9 +95,9 @@ class CertsCommandTest {
         .isZero();
 
     for (String name : List.of("ca.crt", "server.crt", "client-ann.crt")) {
-      X509Certificate one = certificate(folder.resolve(name));
-      assertThat(one.getPublicKey().getAlgorithm()).isEqualTo("RSA");
-      assertThat(one.getSigAlgName()).isEqualTo("SHA256withRSA");
+      X509Certificate certificate = certificate(folder.resolve(name));
+      assertThat(certificate.getPublicKey().getAlgorithm()).isEqualTo("RSA");
+      assertThat(certificate.getSigAlgName()).isEqualTo("SHA256withRSA");
     }
   }
 }

@@ -66,19 +66,19 @@ class CommandsPageTest {
     return command.subcommands().values().stream()
         .distinct()
         .map(CommandLine::getCommandSpec)
-        .filter(one -> !one.helpCommand() && !one.usageMessage().hidden())
+        .filter(subcommand -> !subcommand.helpCommand() && !subcommand.usageMessage().hidden())
         .toList();
   }
 
   private void addIndex(List<CommandSpec> commands) {
     page.append("| command | what it does |\n|---|---|\n");
-    for (CommandSpec one : commands) {
+    for (CommandSpec command : commands) {
       page.append(
           "| [%s](#%s) | %s |\n"
               .formatted(
-                  one.name(),
-                  anchor(one.qualifiedName()),
-                  text(one.usageMessage().description()[0])));
+                  command.name(),
+                  anchor(command.qualifiedName()),
+                  text(command.usageMessage().description()[0])));
     }
   }
 
@@ -88,23 +88,23 @@ class CommandsPageTest {
     for (String alias : command.aliases()) {
       page.append(" Also called `%s`.".formatted(alias));
     }
-    List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
-    own.addAll(command.options());
+    List<ArgSpec> arguments = new ArrayList<>(command.positionalParameters());
+    arguments.addAll(command.options());
     for (CommandSpec mixin : command.mixins().values()) {
       if (mixin.options().size() >= SHARED_OPTIONS_MIN) {
         String title = title(mixin.userObject().getClass());
         shared.put(title, List.copyOf(mixin.options()));
-        own.removeAll(mixin.options());
+        arguments.removeAll(mixin.options());
         page.append(" Takes the [%s](#%s).".formatted(title, anchor(title)));
       }
     }
     page.append('\n');
-    addArguments(own);
+    addArguments(arguments);
     String footer = String.join("\n", command.usageMessage().footer()).formatted().strip();
     if (!footer.isEmpty()) {
       page.append("\n```\n").append(footer).append("\n```\n");
     }
-    below(command).forEach(one -> addCommand("###", one));
+    below(command).forEach(subcommand -> addCommand("###", subcommand));
   }
 
   /// `ApiOptions` gives "API options".
@@ -119,17 +119,18 @@ class CommandsPageTest {
   private void addArguments(List<ArgSpec> arguments) {
     String rows =
         arguments.stream()
-            .filter(one -> !one.hidden())
+            .filter(argument -> !argument.hidden())
             .filter(
-                one ->
-                    !(one instanceof OptionSpec help && (help.usageHelp() || help.versionHelp())))
+                argument ->
+                    !(argument instanceof OptionSpec help
+                        && (help.usageHelp() || help.versionHelp())))
             .map(
-                one ->
+                argument ->
                     "| `%s` | %s%s |\n"
                         .formatted(
-                            usage(one).replace("|", "\\|"),
-                            text(one.description()),
-                            one.isOption() && one.required() && one.group() == null
+                            usage(argument).replace("|", "\\|"),
+                            text(argument.description()),
+                            argument.isOption() && argument.required() && argument.group() == null
                                 ? " Required."
                                 : ""))
             .collect(Collectors.joining());

@@ -17,13 +17,13 @@ class ConfigCommandTest {
 
   @Test
   void an_import_that_leaves_a_listener_out_says_why_and_fails() throws IOException {
-    Ran ran =
+    Ran result =
         Ran.relais(
             "config", "import", file("m.conf", "listener 1883\nlistener 1884\nmount_point a"));
 
-    assertThat(ran.code()).isOne();
-    assertThat(ran.err()).contains("m.conf:3: mount_point", "0.0.0.0:1884 is left out");
-    assertThat(ran.out())
+    assertThat(result.code()).isOne();
+    assertThat(result.err()).contains("m.conf:3: mount_point", "0.0.0.0:1884 is left out");
+    assertThat(result.out())
         .contains("bind: \"0.0.0.0:1883\"")
         .doesNotContain("bind: \"0.0.0.0:1884\"");
   }

@@ -19,8 +19,8 @@ class LanGuideTest {
     assertThat(urls("0.0.0.0")).contains("127.0.0.1:80", "no IPv4 network");
   }
 
-  private static String urls(String bind, InetAddress... own) {
+  private static String urls(String bind, InetAddress... localAddresses) {
     return LanGuide.urls(
-        "http://", new InetSocketAddress(bind, 80), "/", List.of(own), "admin.bind");
+        "http://", new InetSocketAddress(bind, 80), "/", List.of(localAddresses), "admin.bind");
   }
 }

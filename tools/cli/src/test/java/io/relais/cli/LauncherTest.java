@@ -31,11 +31,11 @@ class LauncherTest {
   void without_a_jdk_it_says_how_to_get_one() throws IOException, InterruptedException {
     Path old = checkout.jdk("old", "21.0.4");
 
-    Ran ran = checkout.launch(repository, repository.resolve("relais").toString(), "--version");
+    Ran result = checkout.launch(repository, repository.resolve("relais").toString(), "--version");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.out()).isEmpty();
-    assertThat(ran.err())
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err())
         .startsWith("relais: no JDK 25 or newer found")
         .contains("JDK 21.0.4 in " + old, "https://adoptium.net")
         .hasLineCount(1);
@@ -48,10 +48,10 @@ class LauncherTest {
     Files.delete(runtime.resolve("bin/javac"));
     Path legacy = checkout.jdk("legacy", "1.8.0_402");
 
-    Ran ran = checkout.launch(repository, "env", "JAVA_HOME=" + legacy, "./relais", "x");
+    Ran result = checkout.launch(repository, "env", "JAVA_HOME=" + legacy, "./relais", "x");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err())
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err())
         .contains("Java 25.0.1 without javac in " + runtime)
         .containsOnlyOnce("JDK 1.8.0_402 in " + legacy);
   }
@@ -70,11 +70,11 @@ class LauncherTest {
     }
     Path jvms = folder.toRealPath().resolve("jvm");
 
-    Ran ran =
+    Ran result =
         checkout.launch(
             repository, "env", "JAVA_HOME=" + jvms.resolve(versions[0]), "./relais", "x");
 
-    assertThat(ran.out()).startsWith("java " + jvms.resolve(chosen + "/bin/java"));
+    assertThat(result.out()).startsWith("java " + jvms.resolve(chosen + "/bin/java"));
   }
 
   @Test
@@ -82,9 +82,9 @@ class LauncherTest {
     checkout.jdk("preferred", "25.0.1");
     Path named = checkout.jdk("named", "26");
 
-    Ran ran = checkout.launch(repository, "env", "RELAIS_JAVA_HOME=" + named, "./relais", "x");
+    Ran result = checkout.launch(repository, "env", "RELAIS_JAVA_HOME=" + named, "./relais", "x");
 
-    assertThat(ran.out()).startsWith("java " + named.resolve("bin/java"));
+    assertThat(result.out()).startsWith("java " + named.resolve("bin/java"));
   }
 
   @Test
@@ -95,9 +95,9 @@ class LauncherTest {
     script(tools.resolve("java"), "#!/bin/sh\nexit 1\n");
     script(tools.resolve("java_home"), "#!/bin/sh\necho '" + jdk + "'\n");
 
-    Ran ran = checkout.launch(repository, "./relais", "x");
+    Ran result = checkout.launch(repository, "./relais", "x");
 
-    assertThat(ran.out()).startsWith("java " + jdk.resolve("bin/java"));
+    assertThat(result.out()).startsWith("java " + jdk.resolve("bin/java"));
   }
 
   @ParameterizedTest
@@ -113,9 +113,9 @@ class LauncherTest {
       throws IOException, InterruptedException {
     checkout.jdk("../" + place, "25.0.1");
 
-    Ran ran = checkout.launch(repository, "./relais", "x");
+    Ran result = checkout.launch(repository, "./relais", "x");
 
-    assertThat(ran.out().lines().findFirst().orElse(ran.err())).endsWith(place + "/bin/java");
+    assertThat(result.out().lines().findFirst().orElse(result.err())).endsWith(place + "/bin/java");
   }
 
   @ParameterizedTest
@@ -126,9 +126,9 @@ class LauncherTest {
       checkout.jdk(version, version);
     }
 
-    Ran ran = launchSmallArchive();
+    Ran result = launchSmallArchive();
 
-    assertThat(ran.out()).startsWith("java " + folder.resolve("jvm/" + chosen + "/bin/java"));
+    assertThat(result.out()).startsWith("java " + folder.resolve("jvm/" + chosen + "/bin/java"));
   }
 
   @Test
@@ -136,10 +136,10 @@ class LauncherTest {
       throws IOException, InterruptedException {
     checkout.jdk("old", "21.0.4");
 
-    Ran ran = launchSmallArchive();
+    Ran result = launchSmallArchive();
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err()).contains("no Java 25 or newer", "Java 21.0.4 in ").hasLineCount(1);
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).contains("no Java 25 or newer", "Java 21.0.4 in ").hasLineCount(1);
   }
 
   private Ran launchSmallArchive() throws IOException, InterruptedException {
@@ -176,11 +176,11 @@ class LauncherTest {
   @Test
   void arguments_are_utf_8_also_where_no_locale_is_set() throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
-    String[] nowhere = {"env", "-u", "LANG", "-u", "LC_CTYPE", "LC_ALL=C", "./relais", "x"};
+    String[] withoutLocale = {"env", "-u", "LANG", "-u", "LC_CTYPE", "LC_ALL=C", "./relais", "x"};
 
-    Ran ran = checkout.launch(repository, nowhere);
+    Ran result = checkout.launch(repository, withoutLocale);
 
-    assertThat(ran.out().lines()).contains("locale C.UTF-8");
+    assertThat(result.out().lines()).contains("locale C.UTF-8");
   }
 
   @Test
@@ -191,10 +191,10 @@ class LauncherTest {
     Files.createSymbolicLink(elsewhere.resolve("once"), Path.of("../a repository/relais"));
     Files.createSymbolicLink(elsewhere.resolve("twice"), Path.of("once"));
 
-    Ran ran = checkout.launch(folder, "bin/twice", "x");
+    Ran result = checkout.launch(folder, "bin/twice", "x");
 
-    assertThat(ran.code()).isEqualTo(7);
-    assertThat(ran.out())
+    assertThat(result.code()).isEqualTo(7);
+    assertThat(result.out())
         .contains(repository.resolve("tools/cli/target/unchecked/lib/other.jar").toString());
   }
 
@@ -205,9 +205,9 @@ class LauncherTest {
     Files.writeString(repository.resolve("tools/cli/src/main/B.java"), "");
     inTheFuture(repository.resolve("tools/cli/src/main/B.java"));
 
-    Ran ran = checkout.launch(repository, "./relais", "x");
+    Ran result = checkout.launch(repository, "./relais", "x");
 
-    assertThat(ran.err()).contains("building");
+    assertThat(result.err()).contains("building");
     assertThat(Files.readAllLines(repository.resolve("built"))).hasSize(2);
   }
 
@@ -220,9 +220,9 @@ class LauncherTest {
     Files.createDirectories(dashboard.resolve("node_modules"));
     Files.createDirectories(dashboard.resolve("target"));
     checkout.launch(repository, "./relais", "x");
-    for (String made :
+    for (String generated :
         List.of("src/api/types.ts", "src/api", "node_modules/one.json", "node_modules", "target")) {
-      Path path = dashboard.resolve(made);
+      Path path = dashboard.resolve(generated);
       if (!Files.exists(path)) {
         Files.writeString(path, "");
       }
@@ -247,9 +247,9 @@ class LauncherTest {
     checkout.launch(repository, "./relais", "x");
     inTheFuture(Files.writeString(page, "# TLS"));
 
-    Ran ran = checkout.launch(repository, "./relais", "x");
+    Ran result = checkout.launch(repository, "./relais", "x");
 
-    assertThat(ran.err()).contains("building");
+    assertThat(result.err()).contains("building");
   }
 
   @Test
@@ -272,11 +272,11 @@ class LauncherTest {
     checkout.jdk("new", "25.0.1");
     script(repository.resolve("mvnw"), "#!/bin/sh\necho BROKEN\nexit 3\n");
 
-    Ran ran = checkout.launch(repository, "./relais", "x");
+    Ran result = checkout.launch(repository, "./relais", "x");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.out()).isEmpty();
-    assertThat(ran.err()).contains("BROKEN").contains("target/build.log");
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).contains("BROKEN").contains("target/build.log");
     assertThat(repository.resolve("target/build.lock")).doesNotExist();
   }
 
@@ -285,9 +285,9 @@ class LauncherTest {
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
 
-    Ran ran = checkout.launch(repository, "./relais", "manager");
+    Ran result = checkout.launch(repository, "./relais", "manager");
 
-    assertThat(ran.out())
+    assertThat(result.out())
         .contains("-XX:AOTCache=" + repository.resolve("tools/cli/target/cluster.aot"))
         .doesNotContain("TieredStopAtLevel");
   }
@@ -314,10 +314,10 @@ class LauncherTest {
     checkout.launch(repository, "env", jdk, "./relais", "x");
     Files.writeString(repository.resolve("tools/cli/target/node.aot"), "damaged");
 
-    Ran ran = checkout.launch(repository, "env", jdk, "./relais", "x");
+    Ran result = checkout.launch(repository, "env", jdk, "./relais", "x");
 
-    assertThat(ran.err()).contains("AOT cache").contains("io.relais.cli.Main");
-    assertThat(ran.out()).isEmpty();
+    assertThat(result.err()).contains("AOT cache").contains("io.relais.cli.Main");
+    assertThat(result.out()).isEmpty();
   }
 
   @Test
@@ -337,9 +337,9 @@ class LauncherTest {
     checkout.jdk("new", "25.0.1");
     script(repository.resolve("dist/packaging/package"), "#!/bin/sh\necho \"$2 $4\"\n");
 
-    Ran ran = checkout.launch(repository, "./relais", "package", "--deb");
+    Ran result = checkout.launch(repository, "./relais", "package", "--deb");
 
-    assertThat(ran.out())
+    assertThat(result.out())
         .isEqualTo(
             repository + "/tools/cli/target/unchecked/lib/relais-cli-1.jar:other.jar --deb\n");
   }

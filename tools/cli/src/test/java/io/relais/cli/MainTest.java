@@ -17,10 +17,10 @@ class MainTest {
 
   @Test
   void the_version_is_one_line() {
-    Ran ran = Ran.relais("--version");
+    Ran result = Ran.relais("--version");
 
-    assertThat(ran.code()).isZero();
-    assertThat(ran.out())
+    assertThat(result.code()).isZero();
+    assertThat(result.out())
         .matches(
             "relais \\d+\\.\\d+\\.\\d+\\S* \\(java %d[.\\d]*\\)\\R"
                 .formatted(Runtime.version().feature()));
@@ -44,10 +44,10 @@ class MainTest {
   void every_command_is_listed_and_has_help(String command) {
     assertThat(Ran.relais("--help").out()).contains("\n  " + command + " ");
 
-    Ran ran = Ran.relais(command, "--help");
+    Ran result = Ran.relais(command, "--help");
 
-    assertThat(ran.code()).isZero();
-    assertThat(ran.out()).startsWith("Usage: relais " + command);
+    assertThat(result.code()).isZero();
+    assertThat(result.out()).startsWith("Usage: relais " + command);
   }
 
   @Test
@@ -76,11 +76,11 @@ class MainTest {
           """)
   void wrong_usage_gets_the_reason_and_not_the_help(
       String arguments, String reason, String command) {
-    Ran ran = Ran.relais(arguments.split(" "));
+    Ran result = Ran.relais(arguments.split(" "));
 
     // For the clients, as for those of mosquitto, 2 is the code of a CONNACK.
-    assertThat(ran.code()).isEqualTo(command.matches("pub|sub|rr") ? 1 : 2);
-    assertThat(ran.err())
+    assertThat(result.code()).isEqualTo(command.matches("pub|sub|rr") ? 1 : 2);
+    assertThat(result.err())
         .startsWith("relais: ")
         .contains(reason)
         .endsWith("See relais " + command + " --help\n")
@@ -127,10 +127,10 @@ class MainTest {
 
   @Test
   void config_show_prints_each_value_with_its_origin_and_the_limits_of_the_jvm() {
-    Ran ran = Ran.relais("config", "show", "--set", "limits.queue-messages=7");
+    Ran result = Ran.relais("config", "show", "--set", "limits.queue-messages=7");
 
-    assertThat(ran.code()).isZero();
-    assertThat(ran.out())
+    assertThat(result.code()).isZero();
+    assertThat(result.out())
         .containsPattern("limits\\.queue-messages += 7 +# --set limits\\.queue-messages")
         .containsPattern("store += disk +# default")
         .containsPattern("listeners\\.1\\.path += /mqtt +# default")
@@ -140,10 +140,10 @@ class MainTest {
 
   @Test
   void a_start_with_a_wrong_configuration_ends_with_2() {
-    Ran ran = Ran.relais("start", "--set", "cluster.bind=127.0.0.1:7883");
+    Ran result = Ran.relais("start", "--set", "cluster.bind=127.0.0.1:7883");
 
-    assertThat(ran.code()).isEqualTo(2);
-    assertThat(ran.err()).contains("cluster.members is empty");
+    assertThat(result.code()).isEqualTo(2);
+    assertThat(result.err()).contains("cluster.members is empty");
   }
 
   @ParameterizedTest
@@ -168,14 +168,15 @@ class MainTest {
           ctl clients --url 127.0.0.1:18083              | expected http://HOST:PORT
           ctl --json --url http://a:99999 users remove -- x | with a port up to 65535
           """)
-  void a_mistake_is_named_without_the_words_of_java(String line, String answer) throws IOException {
+  void a_mistake_is_named_without_the_words_of_java(String line, String expectedMessage)
+      throws IOException {
     Files.write(folder.resolve("bytes"), new byte[] {-1, -3});
 
-    Ran ran = Ran.relais(line.replace("~", folder.toString()).split(" "));
+    Ran result = Ran.relais(line.replace("~", folder.toString()).split(" "));
 
-    assertThat(ran.code()).isNotZero();
-    assertThat(ran.err())
-        .contains(answer.replace("~", folder.toString()))
+    assertThat(result.code()).isNotZero();
+    assertThat(result.err())
+        .contains(expectedMessage.replace("~", folder.toString()))
         .doesNotContain("Exception");
   }
 }

@@ -20,9 +20,9 @@ class PasswdCommandTest {
       throws IOException {
     Path file = folder.resolve("users");
 
-    Ran ran = Ran.relais("passwd", "-c", "-b", file.toString(), "ann", "s3cret: é");
+    Ran result = Ran.relais("passwd", "-c", "-b", file.toString(), "ann", "s3cret: é");
 
-    assertThat(ran).isEqualTo(new Ran(0, "", ""));
+    assertThat(result).isEqualTo(new Ran(0, "", ""));
     List<String> lines = Files.readAllLines(file);
     assertThat(lines).hasSize(1);
     assertThat(lines.getFirst()).startsWith("ann:$argon2id$v=19$m=19456,t=2,p=1$");

@@ -102,10 +102,10 @@ class PortInUseTest {
     int port = occupy();
     Path dir = folder.resolve("try");
 
-    Ran ran = Ran.relais("cluster", "try", "--port", "" + port, "--dir", dir.toString());
+    Ran result = Ran.relais("cluster", "try", "--port", "" + port, "--dir", dir.toString());
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err())
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err())
         .contains("Port " + port + " is in use", "mosquitto")
         .containsPattern("relais cluster try --port \\d+ --dir '.*/try'")
         .doesNotContain("--port " + port);

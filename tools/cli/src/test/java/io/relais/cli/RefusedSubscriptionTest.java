@@ -49,11 +49,12 @@ class RefusedSubscriptionTest {
         "MQTT_3_1_1|-t yes -t no|0|failure (0x80). With -V 5"
       })
   void sub_says_why_and_fails_only_if_all_filters_are_refused(
-      ProtocolVersion version, String options, int exitCode, String why) throws Exception {
+      ProtocolVersion version, String options, int exitCode, String expectedReason)
+      throws Exception {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       server.setSoTimeout(30_000);
       String command = "sub -E -h 127.0.0.1 -p %d %s".formatted(server.getLocalPort(), options);
-      var ran = CompletableFuture.supplyAsync(() -> Ran.relais(command.split(" ")));
+      var result = CompletableFuture.supplyAsync(() -> Ran.relais(command.split(" ")));
 
       try (Socket client = server.accept()) {
         client.setSoTimeout(30_000);
@@ -64,8 +65,9 @@ class RefusedSubscriptionTest {
         assertThat(read(client, version)).isInstanceOf(Packet.Disconnect.class);
       }
 
-      assertThat(ran.get(30, TimeUnit.SECONDS).code()).isEqualTo(exitCode);
-      assertThat(errors.toString(UTF_8)).contains("refused the subscription to 'no': " + why);
+      assertThat(result.get(30, TimeUnit.SECONDS).code()).isEqualTo(exitCode);
+      assertThat(errors.toString(UTF_8))
+          .contains("refused the subscription to 'no': " + expectedReason);
     }
   }
 
@@ -75,8 +77,8 @@ class RefusedSubscriptionTest {
         Properties.builder().add(Property.REASON_STRING, "no stream").build(),
         subscribe.subscriptions().stream()
             .map(
-                one ->
-                    one.filter().equals("no")
+                subscription ->
+                    subscription.filter().equals("no")
                         ? ReasonCode.TOPIC_FILTER_INVALID
                         : ReasonCode.granted(0))
             .toList());

@@ -64,7 +64,7 @@ class ScramOptionTest {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       server.setSoTimeout(30_000);
       String command = PUB + " -h 127.0.0.1 -p " + server.getLocalPort();
-      var ran = CompletableFuture.supplyAsync(() -> Ran.relais(command.split(" ")));
+      var result = CompletableFuture.supplyAsync(() -> Ran.relais(command.split(" ")));
 
       try (Socket client = server.accept()) {
         client.setSoTimeout(30_000);
@@ -86,7 +86,7 @@ class ScramOptionTest {
             .doesNotContain("payload", "p=");
       }
 
-      assertThat(ran.get(30, TimeUnit.SECONDS).code()).isEqualTo(1);
+      assertThat(result.get(30, TimeUnit.SECONDS).code()).isEqualTo(1);
       assertThat(errors.toString(UTF_8)).contains(error);
     }
   }
@@ -97,13 +97,13 @@ class ScramOptionTest {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       server.setSoTimeout(30_000);
       String command = PUB + " -h 127.0.0.1 -p " + server.getLocalPort();
-      var ran = CompletableFuture.supplyAsync(() -> Ran.relais(command.split(" ")));
+      var result = CompletableFuture.supplyAsync(() -> Ran.relais(command.split(" ")));
 
       try (Socket client = server.accept()) {
         client.setSoTimeout(30_000);
         read(client);
         write(client, new Packet.Connack(false, reason, Properties.NONE));
-        assertThat(ran.get(30, TimeUnit.SECONDS).code()).isNotZero();
+        assertThat(result.get(30, TimeUnit.SECONDS).code()).isNotZero();
       }
 
       assertThat(errors.toString(UTF_8)).contains("SQL, Redis or LDAP, leave out --scram");

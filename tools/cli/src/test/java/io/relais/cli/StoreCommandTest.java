@@ -41,10 +41,10 @@ class StoreCommandTest {
     file = Files.write(folder.resolve("lines"), LINES);
   }
 
-  private Ran store(String what, String... more) {
+  private Ran store(String subcommand, String... more) {
     return Ran.relais(
         java.util.stream.Stream.concat(
-                java.util.stream.Stream.of("store", what, data.toString()),
+                java.util.stream.Stream.of("store", subcommand, data.toString()),
                 java.util.stream.Stream.of(more))
             .toArray(String[]::new));
   }
@@ -101,19 +101,20 @@ class StoreCommandTest {
   void a_file_that_is_damaged_is_told_with_exit_code_1() throws IOException {
     store("import", "-i", file.toString());
     try (var files = Files.list(data.resolve("state"))) {
-      for (Path one : files.filter(any -> any.toString().matches(".*\\.(log|sst)")).toList()) {
-        byte[] bytes = Files.readAllBytes(one);
+      for (Path stateFile :
+          files.filter(any -> any.toString().matches(".*\\.(log|sst)")).toList()) {
+        byte[] bytes = Files.readAllBytes(stateFile);
         if (bytes.length > 100) {
           bytes[60] ^= 1;
         }
-        Files.write(one, bytes, StandardOpenOption.TRUNCATE_EXISTING);
+        Files.write(stateFile, bytes, StandardOpenOption.TRUNCATE_EXISTING);
       }
     }
 
-    Ran ran = store("check");
+    Ran result = store("check");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.out()).contains("damaged: " + data).contains("DAMAGED in ");
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out()).contains("damaged: " + data).contains("DAMAGED in ");
   }
 
   @ParameterizedTest
@@ -143,17 +144,17 @@ class StoreCommandTest {
             + " invalid; it must be a whole number from 1 to 2",
       })
   void a_wrong_line_is_named_with_what_would_be_right_and_nothing_is_left(
-      int number, String line, String why) throws IOException {
+      int number, String line, String expectedMessage) throws IOException {
     var lines = new java.util.ArrayList<>(LINES);
     lines.set(number - 1, line);
     Files.write(file, lines);
 
-    Ran ran = store("import", "-i", file.toString());
+    Ran result = store("import", "-i", file.toString());
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err())
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err())
         .startsWith("relais: " + file + " line " + number + ": ")
-        .contains(why)
+        .contains(expectedMessage)
         .contains("nothing was imported");
     assertThat(data).doesNotExist();
   }
@@ -164,9 +165,9 @@ class StoreCommandTest {
     lines.removeIf(line -> line.contains("\"type\":\"group\"") || line.contains("\"queue\":6"));
     Files.write(file, lines);
 
-    Ran ran = store("import", "-i", file.toString());
+    Ran result = store("import", "-i", file.toString());
 
-    assertThat(ran.err()).contains("$share/g/s").contains("its group has no queue");
+    assertThat(result.err()).contains("$share/g/s").contains("its group has no queue");
     assertThat(data).doesNotExist();
   }
 

@@ -53,10 +53,10 @@ class TestScriptTest {
     checkout.jdk("new", "25.0.1");
     Files.writeString(repository.resolve("result"), "5");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "-Dtest=ATest");
+    Ran result = checkout.launch(repository, "./relais", "test", "-Dtest=ATest");
 
-    assertThat(ran.code()).isEqualTo(5);
-    assertThat(ran.out()).contains("FAILED (exit code 5)");
+    assertThat(result.code()).isEqualTo(5);
+    assertThat(result.out()).contains("FAILED (exit code 5)");
     assertThat(Files.readString(repository.resolve("built")))
         .isEqualTo("built -B -T 3 verify " + UNCHECKED + " -Dtest=ATest\n");
   }
@@ -65,9 +65,10 @@ class TestScriptTest {
   void quick_is_the_default_suite_and_takes_new_seeds() throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--quick", "-Da=b c", "--new-seed");
+    Ran result =
+        checkout.launch(repository, "./relais", "test", "--quick", "-Da=b c", "--new-seed");
 
-    String seed = ran.err().replaceAll("(?s).*--seed (\\d+).*", "$1");
+    String seed = result.err().replaceAll("(?s).*--seed (\\d+).*", "$1");
     assertThat(Files.readString(repository.resolve("built")))
         .endsWith(" verify " + UNCHECKED + " -Da=b c -Drelais.seed=" + seed + "\n");
   }
@@ -78,9 +79,9 @@ class TestScriptTest {
     packages("one command -v one");
     apt("0");
 
-    Ran ran = checkout.launch(repository, "./relais", "test");
+    Ran result = checkout.launch(repository, "./relais", "test");
 
-    assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(result.code()).as(result.err()).isZero();
     assertThat(repository.resolve("apt")).doesNotExist();
   }
 
@@ -102,9 +103,9 @@ class TestScriptTest {
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
 
-    Ran ran = checkout.launch(repository, ("./relais test " + arguments).split(" "));
+    Ran result = checkout.launch(repository, ("./relais test " + arguments).split(" "));
 
-    assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(result.code()).as(result.err()).isZero();
     assertThat(repository.resolve("built"))
         .hasContent("built -B -T 3 verify " + (isChecked ? "" : UNCHECKED + " ") + profiles);
   }
@@ -129,9 +130,9 @@ class TestScriptTest {
     apt("0");
     script(Path.of(checkout.pathWithoutJava(), "micromamba"), "#!/bin/sh\necho \"$*\" >> conda\n");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "browser");
+    Ran result = checkout.launch(repository, "./relais", "test", "--suite", "browser");
 
-    assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(result.code()).as(result.err()).isZero();
     assertThat(repository.resolve("apt")).doesNotExist();
     assertThat(repository.resolve("conda"))
         .content()
@@ -150,9 +151,9 @@ class TestScriptTest {
         Path.of("../../.ci/run"),
         Files.createDirectories(repository.resolve(".ci")).resolve("run"));
 
-    Ran ran = checkout.launch(repository, "sh", ".ci/run");
+    Ran result = checkout.launch(repository, "sh", ".ci/run");
 
-    assertThat(ran.code()).as(ran.err()).isZero();
+    assertThat(result.code()).as(result.err()).isZero();
     assertThat(Files.readAllLines(repository.resolve("built")))
         .satisfiesExactly(
             line -> assertThat(line).endsWith(UNCHECKED),
@@ -180,16 +181,16 @@ class TestScriptTest {
         65000 [ERROR] Re-run Maven using the -X switch
         """);
 
-    Ran ran = checkout.launch(repository, "./relais", "test");
+    Ran result = checkout.launch(repository, "./relais", "test");
 
-    assertThat(ran.out().lines())
+    assertThat(result.out().lines())
         .containsSequence(
             "0:21  module 9/47, 10 tests passed",
             "1:02  system tests of the browser suite, 10 tests passed",
             "[ERROR] BTest.it_works",
             "expected: 1 [but was 2]",
             "[ERROR] Failed to execute goal ");
-    assertThat(ran.out()).doesNotContain("complains", "at length", "Results", "Re-run");
+    assertThat(result.out()).doesNotContain("complains", "at length", "Results", "Re-run");
     assertThat(repository.resolve("target/test.log")).content().contains("at length", "Re-run");
   }
 
@@ -212,10 +213,10 @@ class TestScriptTest {
     Path earlierRun = report("failsafe-reports/servers", "tests=\"100\"");
     Files.setLastModifiedTime(earlierRun, FileTime.fromMillis(0));
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "default,browser");
+    Ran result = checkout.launch(repository, "./relais", "test", "--suite", "default,browser");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.out())
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out())
         .endsWith(
             """
             Suite default           7 tests in 0:05
@@ -241,9 +242,9 @@ class TestScriptTest {
         """;
     inTheFuture(Files.writeString(report("surefire-reports", ""), failures));
 
-    Ran ran = checkout.launch(repository, "./relais", "test");
+    Ran result = checkout.launch(repository, "./relais", "test");
 
-    assertThat(ran.out().lines().filter(line -> line.startsWith("  ./relais")))
+    assertThat(result.out().lines().filter(line -> line.startsWith("  ./relais")))
         .containsExactly("  ./relais test ATest#it_works");
   }
 
@@ -256,9 +257,9 @@ class TestScriptTest {
         repository.resolve("maven-output"),
         "Unrecognized option: --al\n\nusage: mvn [options]\n -am,--also-make\n");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--al");
+    Ran result = checkout.launch(repository, "./relais", "test", "--al");
 
-    assertThat(ran.out())
+    assertThat(result.out())
         .contains("Unrecognized option: --al", "./relais test --help")
         .doesNotContain("--also-make");
   }
@@ -288,9 +289,9 @@ class TestScriptTest {
       throws IOException, InterruptedException {
     testClasses();
 
-    Ran ran = checkout.launch(repository, "./relais", "test", name, "--seed", "7");
+    Ran result = checkout.launch(repository, "./relais", "test", name, "--seed", "7");
 
-    assertThat(ran.out().replace("tools/cli/src/test/java/", "").lines())
+    assertThat(result.out().replace("tools/cli/src/test/java/", "").lines())
         .containsExactlyInAnyOrder((files + " -Drelais.seed=7").split(" "));
     assertThat(repository.resolve("built")).doesNotExist();
   }
@@ -317,11 +318,11 @@ class TestScriptTest {
       throws IOException, InterruptedException {
     testClasses();
 
-    Ran ran = checkout.launch(repository, ("./relais test " + arguments).split(" "));
+    Ran result = checkout.launch(repository, ("./relais test " + arguments).split(" "));
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err()).contains(reason);
-    assertThat(ran.out()).isEmpty();
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err()).contains(reason);
+    assertThat(result.out()).isEmpty();
   }
 
   private void testClasses() throws IOException {
@@ -347,9 +348,9 @@ class TestScriptTest {
               "<testsuite name=\"T%d\" time=\"%d.2\">\n".formatted(i, i)));
     }
 
-    Ran ran = checkout.launch(repository, "./relais", "test");
+    Ran result = checkout.launch(repository, "./relais", "test");
 
-    assertThat(ran.out().lines().filter(line -> line.contains(" s  T")).map(String::strip))
+    assertThat(result.out().lines().filter(line -> line.contains(" s  T")).map(String::strip))
         .hasSize(10)
         .startsWith("12 s  T12", "11 s  T11")
         .endsWith("3 s  T3");
@@ -400,9 +401,9 @@ class TestScriptTest {
     packages("foreign command -v sh", "couple command -v couple", "follower command -v follower");
     apt("0");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "servers");
+    Ran result = checkout.launch(repository, "./relais", "test", "--suite", "servers");
 
-    assertThat(ran.code()).isZero();
+    assertThat(result.code()).isZero();
     assertThat(Files.readAllLines(repository.resolve("apt")))
         .hasSize(2)
         .startsWith("update")
@@ -420,10 +421,10 @@ class TestScriptTest {
     packages("refused command -v refused", "other command -v other");
     apt("0");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "servers");
+    Ran result = checkout.launch(repository, "./relais", "test", "--suite", "servers");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err())
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err())
         .contains("E: refused conflicts with what is there")
         .endsWith(
             "relais: the system tests need refused, which apt-get could not install (its log is"
@@ -438,10 +439,13 @@ class TestScriptTest {
     packages("one command -v one", "two command -v two");
     apt("1000");
 
-    Ran ran = checkout.launch(repository, "./relais", "test", "--suite", "servers");
+    Ran result = checkout.launch(repository, "./relais", "test", "--suite", "servers");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.err()).hasLineCount(1).contains("sudo apt-get install").endsWith(" one two\n");
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.err())
+        .hasLineCount(1)
+        .contains("sudo apt-get install")
+        .endsWith(" one two\n");
     assertThat(repository.resolve("apt")).doesNotExist();
     assertThat(repository.resolve("built")).doesNotExist();
   }
@@ -456,7 +460,7 @@ class TestScriptTest {
     script(
         Path.of(checkout.pathWithoutJava(), "sudo"), "#!/bin/sh\necho asked > sudo\nexec \"$@\"\n");
 
-    Ran ran =
+    Ran result =
         checkout.launch(
             repository,
             "sh",
@@ -465,8 +469,8 @@ class TestScriptTest {
                 + answer
                 + " | script --quiet --return --command './relais test --suite servers' /dev/null");
 
-    assertThat(ran.code()).as(ran.out()).isEqualTo(code);
-    assertThat(ran.out()).contains("sudo apt-get install --no-install-recommends one", "[y/N]");
+    assertThat(result.code()).as(result.out()).isEqualTo(code);
+    assertThat(result.out()).contains("sudo apt-get install --no-install-recommends one", "[y/N]");
     assertThat(Files.exists(repository.resolve("sudo"))).isEqualTo(code == 0);
     assertThat(Files.exists(repository.resolve("built"))).isEqualTo(code == 0);
   }

@@ -38,27 +38,27 @@ public record GroupStatus(
       @Nullable String dashboard,
       @Nullable Integer connections,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem) {
-    static Entry of(Group group, Installation one, String ifUnreachable) {
-      String state = one.host instanceof MissingHost ? "not-installed" : "unreachable";
+    static Entry of(Group group, Installation installation, String ifUnreachable) {
+      String state = installation.host instanceof MissingHost ? "not-installed" : "unreachable";
       String version = null;
       String problem = null;
       String dashboard =
-          one.host instanceof LocalHost
-              ? "http://127.0.0.1:" + one.instance.ports().dashboard()
+          installation.host instanceof LocalHost
+              ? "http://127.0.0.1:" + installation.instance.ports().dashboard()
               : null;
       JsonNode node = MissingNode.getInstance();
       try {
         // The API comes first, because it needs no sudo.
-        String health = one.health();
-        if (health.equals(Installation.SILENT) || !one.isRelais) {
+        String health = installation.health();
+        if (health.equals(Installation.SILENT) || !installation.isRelais) {
           state = "unknown";
-          Survey seen = one.survey();
+          Survey seen = installation.survey();
           state = health.equals(Installation.READY) ? "running" : state(seen);
           version = seen.packageId().isEmpty() ? null : PackageCache.version(seen.packageId());
         } else {
           state = health.equals(Installation.READY) ? "running" : health;
-          dashboard = one.hasHttps() ? one.instance.httpsUrl() : dashboard;
-          node = one.nodes().getOrDefault(one.name(), node);
+          dashboard = installation.hasHttps() ? installation.instance.httpsUrl() : dashboard;
+          node = installation.nodes().getOrDefault(installation.name(), node);
         }
       } catch (IOException e) {
         problem = e.getMessage() + (state.equals("unreachable") ? ifUnreachable : "");
@@ -66,9 +66,9 @@ public record GroupStatus(
         problem =
             "its API rejected the manager's request; run `relais manager apply`. " + e.getMessage();
       }
-      Instance instance = one.instance;
+      Instance instance = installation.instance;
       return new Entry(
-          one.name(),
+          installation.name(),
           state,
           // Without the commit, as for a node that is stopped.
           node.path("version")
@@ -78,7 +78,7 @@ public record GroupStatus(
           node.path("role").asString(null),
           group.mqtt(instance),
           dashboard,
-          one.isRelais ? Integer.valueOf(node.path("connections").asInt(0)) : null,
+          installation.isRelais ? Integer.valueOf(node.path("connections").asInt(0)) : null,
           problem);
     }
 

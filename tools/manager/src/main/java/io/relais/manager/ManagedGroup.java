@@ -76,10 +76,10 @@ public final class ManagedGroup implements AutoCloseable {
     this(files, dialog, options, new ManagerEnvironment.Real());
   }
 
-  ManagedGroup(GroupFiles files, Dialog dialog, Options options, ManagerEnvironment surroundings) {
+  ManagedGroup(GroupFiles files, Dialog dialog, Options options, ManagerEnvironment environment) {
     this.files = files;
     this.options = options;
-    this.steps = new Steps(dialog, files.log(), options.isDry, surroundings);
+    this.steps = new Steps(dialog, files.log(), options.isDry, environment);
     this.secrets = new Secrets(files);
   }
 
@@ -133,19 +133,27 @@ public final class ManagedGroup implements AutoCloseable {
         first.dockerVersion() == null || !first.dockerVersion().contains(":"),
         "docker-version %s is from Docker's own repository, but the manager installs the distribution's docker.io. Leave it out, or take one from `apt-cache madison docker.io`"
             .formatted(first.dockerVersion()));
-    Group made = new NewInstances(files, steps).addTo(first, count, hosts);
-    if (made.provider().isCloud()) { // a copied file names the machines of another group
-      made =
-          made.withInstances(
-              made.instances().stream()
-                  .map(one -> new Instance(one.name(), null, "", null, one.ports(), one.settings()))
+    Group newGroup = new NewInstances(files, steps).addTo(first, count, hosts);
+    if (newGroup.provider().isCloud()) { // a copied file names the machines of another group
+      newGroup =
+          newGroup.withInstances(
+              newGroup.instances().stream()
+                  .map(
+                      instance ->
+                          new Instance(
+                              instance.name(),
+                              null,
+                              "",
+                              null,
+                              instance.ports(),
+                              instance.settings()))
                   .toList());
     }
     isDraft = options.isDry && !files.exists() && !Files.exists(files.folder());
     lock = files.lock();
     if (files.exists()) {
       Group failed = files.failedInstallation().orElse(null);
-      if (failed != null && failed.hasSameDefinition(made)) {
+      if (failed != null && failed.hasSameDefinition(newGroup)) {
         group = files.read();
         saved = group;
         return;
@@ -156,9 +164,9 @@ public final class ManagedGroup implements AutoCloseable {
                 .formatted(files.name(), files.file()));
       }
     }
-    save(made);
+    save(newGroup);
     if (!options.isDry) {
-      files.keepCopy(made.withPackage(null));
+      files.keepCopy(newGroup.withPackage(null));
     }
   }
 
@@ -240,16 +248,16 @@ public final class ManagedGroup implements AutoCloseable {
     requireKnownNames();
     var cloud = new Cloud(files, group(), steps);
     Set<String> lost = cloud.plan(null, false);
-    List<Installation> left =
+    List<Installation> remaining =
         chosen(List.of()).stream()
-            .filter(one -> cloud.had(one.name()) && !lost.contains(one.name()))
+            .filter(node -> cloud.had(node.name()) && !lost.contains(node.name()))
             .toList();
-    if (!left.isEmpty() && left.size() <= lost.size() && files.installed().isPresent()) {
-      throw rescue(left, lost);
+    if (!remaining.isEmpty() && remaining.size() <= lost.size() && files.installed().isPresent()) {
+      throw rescue(remaining, lost);
     }
     String packageId = given == null ? defaultPackage(cloud.planned().processor()) : given;
     List<String> notes = new ArrayList<>(new Exposure(group(), cloud.planned().firewall()).lines());
-    if (left.size() < group().instances().size()) {
+    if (remaining.size() < group().instances().size()) {
       var check = new Preflight(files, group(), packages(), options.version);
       steps.runReadOnly(
           "check the package and the settings",
@@ -258,19 +266,19 @@ public final class ManagedGroup implements AutoCloseable {
     cloud.approve(notes);
     save(group());
     save(cloud.apply());
-    if (options.isDry && left.size() < group().instances().size()) {
+    if (options.isDry && remaining.size() < group().instances().size()) {
       return Optional.empty();
     }
     disconnect(); // a new machine can have the address of the old one
-    steps.each(chosen(List.of()), one -> cloud.awaitBoot(one, options.timeout));
+    steps.each(chosen(List.of()), node -> cloud.awaitBoot(node, options.timeout));
     return Optional.of(new Ready(surveyed(), packageId));
   }
 
   /// Without a majority, new machines could not join. So this saves what the others have.
-  private IOException rescue(List<Installation> left, Set<String> lost) throws IOException {
-    for (Installation one : left) {
-      if (!one.health().equals(Installation.SILENT)) {
-        new Backups(files, steps, secrets).takeAutomatic(one);
+  private IOException rescue(List<Installation> remaining, Set<String> lost) throws IOException {
+    for (Installation node : remaining) {
+      if (!node.health().equals(Installation.SILENT)) {
+        new Backups(files, steps, secrets).takeAutomatic(node);
         break;
       }
     }
@@ -294,8 +302,8 @@ public final class ManagedGroup implements AutoCloseable {
     return packages().addOwn(processor);
   }
 
-  private Deployment deployment(Group wanted, Fleet fleet) throws IOException {
-    return new Deployment(files, wanted, fleet, steps, packages(), secrets);
+  private Deployment deployment(Group desired, Fleet fleet) throws IOException {
+    return new Deployment(files, desired, fleet, steps, packages(), secrets);
   }
 
   private void deploy(Fleet fleet) throws IOException {
@@ -440,13 +448,16 @@ public final class ManagedGroup implements AutoCloseable {
     Fleet fleet = reachable(names);
     List<Installation> chosen = installed(names);
     steps.each(
-        chosen.stream().filter(one -> !one.seen().isRunning()).toList(),
-        one -> steps.step(one, "start", () -> one.call("activate", one.seen().current())));
+        chosen.stream().filter(node -> !node.seen().isRunning()).toList(),
+        node -> steps.step(node, "start", () -> node.call("activate", node.seen().current())));
     awaitStarted(fleet, chosen);
   }
 
   private void awaitStarted(Fleet fleet, List<Installation> chosen) throws IOException {
-    if (2 * fleet.all.stream().filter(one -> one.seen().isRunning() || chosen.contains(one)).count()
+    if (2
+            * fleet.all.stream()
+                .filter(node -> node.seen().isRunning() || chosen.contains(node))
+                .count()
         > group().instances().size()) {
       steps.step("wait until ready", () -> fleet.awaitStarted(chosen));
     } else {
@@ -460,25 +471,25 @@ public final class ManagedGroup implements AutoCloseable {
     lock();
     steps.each(
         chosen(names),
-        one -> {
-          one.survey();
-          requireSameHost(one);
-          if (one.seen().claimed() && !one.seen().process().equals("stopped")) {
-            steps.step(one, "stop", one::stop);
+        node -> {
+          node.survey();
+          requireSameHost(node);
+          if (node.seen().claimed() && !node.seen().process().equals("stopped")) {
+            steps.step(node, "stop", node::stop);
           }
         });
   }
 
   /// If the host in the group's file was mistyped, the node may still run on its real host.
-  private void requireSameHost(Installation one) throws IOException {
+  private void requireSameHost(Installation node) throws IOException {
     for (Instance known : files.installed().orElse(group()).instances()) {
-      if (known.name().equals(one.name())
-          && !one.seen().claimed()
+      if (known.name().equals(node.name())
+          && !node.seen().claimed()
           && !group().provider().isCloud()
-          && !Objects.equals(known.host(), one.instance.host())) {
+          && !Objects.equals(known.host(), node.instance.host())) {
         throw new IOException(
             "it was installed on %s, and is not on %s. Correct its host in %s"
-                .formatted(known.host(), one.instance.host(), files.file()));
+                .formatted(known.host(), node.instance.host(), files.file()));
       }
     }
   }
@@ -488,24 +499,24 @@ public final class ManagedGroup implements AutoCloseable {
     Fleet fleet = surveyed();
     List<Installation> down = new ArrayList<>();
     Map<Installation, String> up = new HashMap<>();
-    for (Installation one : installed(names)) {
-      if (one.seen().isRunning() && one.isUp()) {
-        up.put(one, one.seen().current());
+    for (Installation node : installed(names)) {
+      if (node.seen().isRunning() && node.isUp()) {
+        up.put(node, node.seen().current());
       } else {
-        down.add(one);
+        down.add(node);
       }
     }
-    for (Installation one : fleet.all) {
-      if (!up.isEmpty() && !one.seen().isRunning() && !down.contains(one)) {
+    for (Installation node : fleet.all) {
+      if (!up.isEmpty() && !node.seen().isRunning() && !down.contains(node)) {
         throw new IOException(
-            one.name()
+            node.name()
                 + " is not running, so the cluster cannot spare another instance; start it first");
       }
     }
     if (!down.isEmpty()) {
       steps.each(
           down,
-          one -> steps.step(one, "restart", () -> one.call("activate", one.seen().current())));
+          node -> steps.step(node, "restart", () -> node.call("activate", node.seen().current())));
       awaitStarted(fleet, down);
     }
     if (!up.isEmpty()) {
@@ -535,7 +546,7 @@ public final class ManagedGroup implements AutoCloseable {
         removeMachine(name, leaving, force);
       }
     } else if (mayHaveChangedHosts()) {
-      steps.each(leaveCluster(name, leaving, force), one -> uninstall(one, false));
+      steps.each(leaveCluster(name, leaving, force), node -> uninstall(node, false));
     }
     forget(name);
   }
@@ -548,11 +559,11 @@ public final class ManagedGroup implements AutoCloseable {
       throws IOException {
     var cloud = new Cloud(files, group(), steps);
     Set<String> lost = cloud.plan(name, force);
-    for (Instance one : group().instances()) {
-      if (!one.name().equals(name)
-          && (lost.contains(one.name()) || (cloud.had(name) && !cloud.had(one.name())))) {
+    for (Instance instance : group().instances()) {
+      if (!instance.name().equals(name)
+          && (lost.contains(instance.name()) || (cloud.had(name) && !cloud.had(instance.name())))) {
         throw new IOException(
-            one.name() + " needs a new machine; run `relais manager apply` first");
+            instance.name() + " needs a new machine; run `relais manager apply` first");
       }
     }
     cloud.approve(List.of());
@@ -586,16 +597,16 @@ public final class ManagedGroup implements AutoCloseable {
     var others =
         fleet(
             reached.stream()
-                .filter(one -> !one.name().equals(name) && one.seen().isRunning())
+                .filter(node -> !node.name().equals(name) && node.seen().isRunning())
                 .toList());
-    if (reached.stream().anyMatch(one -> one.seen().joined())
+    if (reached.stream().anyMatch(node -> node.seen().joined())
         || reached.size() < group().instances().size() - leaving.size()) {
       var _ = others.anyUp();
       others.ensureKey();
       if (others.members().containsKey(name)) {
         others.leave(name);
       }
-    } else if (leaving.stream().anyMatch(one -> !one.seen().good().isEmpty())) {
+    } else if (leaving.stream().anyMatch(node -> !node.seen().good().isEmpty())) {
       throw new IOException(
           "Only "
               + name
@@ -614,9 +625,9 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// @param force whether the hosts of these instances may be unreachable or wrong
   /// @return all instances whose hosts have responded
-  private List<Installation> surveyToDelete(List<Installation> some, boolean force)
+  private List<Installation> surveyToDelete(List<Installation> toDelete, boolean force)
       throws IOException {
-    List<Installation> needed = force ? List.of() : some;
+    List<Installation> needed = force ? List.of() : toDelete;
     List<Installation> reached = survey(needed, "\nIf this host is gone for good, add --force");
     steps.each(needed, this::requireSameHost);
     return reached;
@@ -635,7 +646,7 @@ public final class ManagedGroup implements AutoCloseable {
         new Cloud(files, group(), steps).destroy(force);
       }
     } else if (mayHaveChangedHosts()) {
-      steps.each(surveyToDelete(chosen(List.of()), force), one -> uninstall(one, keepData));
+      steps.each(surveyToDelete(chosen(List.of()), force), node -> uninstall(node, keepData));
     }
     if (keepData) {
       steps.dialog.tell(
@@ -657,14 +668,14 @@ public final class ManagedGroup implements AutoCloseable {
         });
   }
 
-  private void uninstall(Installation one, boolean keepData) throws IOException {
-    if (one.seen().claimed()) {
+  private void uninstall(Installation node, boolean keepData) throws IOException {
+    if (node.seen().claimed()) {
       steps.step(
-          one,
-          keepData ? "stop and uninstall" : "stop, uninstall, and delete " + one.data,
+          node,
+          keepData ? "stop and uninstall" : "stop, uninstall, and delete " + node.data,
           () -> {
-            one.stop();
-            one.call("uninstall", keepData ? "keep" : "delete");
+            node.stop();
+            node.call("uninstall", keepData ? "keep" : "delete");
           });
     }
   }
@@ -678,7 +689,7 @@ public final class ManagedGroup implements AutoCloseable {
         group().provider().isCloud()
             ? ". If the machine was deleted, `relais manager apply` creates a new one"
             : "";
-    steps.each(all, one -> found.put(one, GroupStatus.Entry.of(group(), one, advice)));
+    steps.each(all, node -> found.put(node, GroupStatus.Entry.of(group(), node, advice)));
     return new GroupStatus(
         files.name(), group().provider(), all.stream().map(found::get).toList(), null);
   }
@@ -701,16 +712,16 @@ public final class ManagedGroup implements AutoCloseable {
       throw new IOException(group().image() + " has no dashboard; see `relais manager logs`");
     }
     List<String> problems = new ArrayList<>();
-    for (Installation one : chosen(names)) {
+    for (Installation node : chosen(names)) {
       try {
-        if (!one.health().equals(Installation.SILENT)) {
-          return one.dashboard().resolve("/");
+        if (!node.health().equals(Installation.SILENT)) {
+          return node.dashboard().resolve("/");
         }
         problems.add(
-            one.name()
+            node.name()
                 + ": the broker is not responding; if it is stopped, run `relais manager start`");
       } catch (IOException e) {
-        problems.add(one.name() + ": " + e.getMessage());
+        problems.add(node.name() + ": " + e.getMessage());
       }
     }
     throw new IOException(String.join("\n", problems));
@@ -732,21 +743,22 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   public void logs(List<String> names, int lines, boolean follow) throws IOException {
-    List<Installation> some = chosen(names);
+    List<Installation> nodes = chosen(names);
     steps.each(
-        some,
-        one -> {
-          requireInstalled(one.name(), one.survey());
-          UnaryOperator<String> named = line -> some.size() == 1 ? line : one.name() + " | " + line;
+        nodes,
+        node -> {
+          requireInstalled(node.name(), node.survey());
+          UnaryOperator<String> named =
+              line -> nodes.size() == 1 ? line : node.name() + " | " + line;
           if (follow) {
-            one.run(
+            node.run(
                 List.of("logs", "" + lines, "-f"),
                 null,
                 ENDLESS,
                 line -> steps.dialog.tell(named.apply(line)));
           } else {
             steps.dialog.tell(
-                one.ask("logs", "" + lines).lines().map(named).collect(Collectors.joining("\n")));
+                node.ask("logs", "" + lines).lines().map(named).collect(Collectors.joining("\n")));
           }
         });
   }
@@ -759,10 +771,10 @@ public final class ManagedGroup implements AutoCloseable {
         new Script(words.size() == 1 ? words.getFirst() : Programs.quoted(words), null, ENDLESS);
     steps.each(
         chosen(names),
-        one -> {
+        node -> {
           int code =
-              one.host
-                  .run(script, asRoot, line -> steps.dialog.tell(one.name() + " | " + line))
+              node.host
+                  .run(script, asRoot, line -> steps.dialog.tell(node.name() + " | " + line))
                   .code();
           if (code != 0) {
             throw new IOException("the command failed with exit code " + code);
@@ -783,23 +795,23 @@ public final class ManagedGroup implements AutoCloseable {
                     .formatted(name, String.join(", ", known))));
     files.createFolder();
     List<Installation> found = new ArrayList<>();
-    for (Instance one : group().instances()) {
-      if (!installations.containsKey(one)) {
-        installations.put(one, new Installation(files, group(), one, secrets, steps));
+    for (Instance instance : group().instances()) {
+      if (!installations.containsKey(instance)) {
+        installations.put(instance, new Installation(files, group(), instance, secrets, steps));
       }
-      if (names.isEmpty() || names.contains(one.name())) {
-        found.add(installations.get(one));
+      if (names.isEmpty() || names.contains(instance.name())) {
+        found.add(installations.get(instance));
       }
     }
     return found;
   }
 
   private List<Installation> installed(List<String> names) throws IOException {
-    List<Installation> some = chosen(names);
-    for (Installation one : some) {
-      requireInstalled(one.name(), one.seen());
+    List<Installation> nodes = chosen(names);
+    for (Installation node : nodes) {
+      requireInstalled(node.name(), node.seen());
     }
-    return some;
+    return nodes;
   }
 
   private static void requireInstalled(String name, Survey seen) throws IOException {
@@ -812,14 +824,14 @@ public final class ManagedGroup implements AutoCloseable {
     lock();
     requireKnownNames();
     Fleet fleet = reachable(List.of());
-    for (Installation one : fleet.all) {
-      String port = one.seen().dashboardPort();
-      if (one.seen().isRunning()
+    for (Installation node : fleet.all) {
+      String port = node.seen().dashboardPort();
+      if (node.seen().isRunning()
           && !port.isEmpty()
-          && !port.equals("" + one.instance.ports().dashboard())) {
+          && !port.equals("" + node.instance.ports().dashboard())) {
         throw new IOException(
             "%s runs with the dashboard port %s; to change that, stop this instance first"
-                .formatted(one.name(), port));
+                .formatted(node.name(), port));
       }
     }
     return fleet;
@@ -828,7 +840,8 @@ public final class ManagedGroup implements AutoCloseable {
   /// Under another name, the manager would not recognize an instance, and would leave it running.
   private void requireKnownNames() throws IOException {
     for (Instance known : files.installed().orElse(group()).instances()) {
-      if (group().instances().stream().noneMatch(one -> one.name().equals(known.name()))) {
+      if (group().instances().stream()
+          .noneMatch(instance -> instance.name().equals(known.name()))) {
         throw new IOException(
             "%s is installed, but is not in %s. Put it back; `relais manager remove` deletes an instance"
                 .formatted(known.name(), files.file()));
@@ -849,27 +862,27 @@ public final class ManagedGroup implements AutoCloseable {
     List<Installation> reached = new CopyOnWriteArrayList<>(chosen(List.of()));
     steps.each(
         List.copyOf(reached),
-        one -> {
+        node -> {
           try {
-            one.survey();
+            node.survey();
           } catch (IOException e) {
-            if (needed.contains(one)) {
+            if (needed.contains(node)) {
               throw new IOException(e.getMessage() + advice, e);
             }
-            reached.remove(one);
-            steps.dialog.tell("warning: " + one.name() + " was left unchanged: " + e.getMessage());
+            reached.remove(node);
+            steps.dialog.tell("warning: " + node.name() + " was left unchanged: " + e.getMessage());
           }
         });
     return reached;
   }
 
-  private Fleet fleet(List<Installation> some) {
-    return new Fleet(some, steps, secrets, options.timeout);
+  private Fleet fleet(List<Installation> nodes) {
+    return new Fleet(nodes, steps, secrets, options.timeout);
   }
 
   private void disconnect() throws IOException {
-    for (Installation one : installations.values()) {
-      one.close();
+    for (Installation installation : installations.values()) {
+      installation.close();
     }
     installations.clear();
   }

@@ -46,9 +46,9 @@ class CloudTest {
     assertThat(user.plans(user.upgrade("1.0"))).contains("create  server[\"lyon-2\"]");
     assertThat(cloud.machines).isEmpty();
 
-    String said = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("1.0"));
 
-    assertThat(said)
+    assertThat(output)
         .containsSubsequence(
             "unless your module has a firewall",
             "7883 (cluster, TLS)",
@@ -94,9 +94,9 @@ class CloudTest {
     cloud.quota = 2;
     user.fails(user.upgrade("1.0"));
 
-    String said = user.runs(group -> group.remove("lyon-3", false));
+    String output = user.runs(group -> group.remove("lyon-3", false));
 
-    assertThat(said).doesNotContain("Destruction");
+    assertThat(output).doesNotContain("Destruction");
     assertThat(cloud.machines.values()).containsExactly("machine-1", "machine-2");
   }
 
@@ -104,9 +104,9 @@ class CloudTest {
   void an_instance_leaves_the_cluster_before_its_machine_is_deleted() throws IOException {
     install(3);
 
-    String said = user.runs(group -> group.remove("lyon-2", false));
+    String output = user.runs(group -> group.remove("lyon-2", false));
 
-    assertThat(said)
+    assertThat(output)
         .containsSubsequence("lyon-2: drain, and leave", "Destruction complete")
         .containsOnlyOnce("Destruction complete");
     assertThat(cloud.machines).containsOnlyKeys("lyon-1", "lyon-3");
@@ -118,9 +118,9 @@ class CloudTest {
     install(2);
     cloud.tainted.add("lyon-1");
 
-    String said = user.fails(group -> group.remove("lyon-2", false));
+    String output = user.fails(group -> group.remove("lyon-2", false));
 
-    assertThat(said).contains("lyon-1 needs a new machine");
+    assertThat(output).contains("lyon-1 needs a new machine");
     assertThat(user.files.folder().resolve("terraform/main.tf.json")).content().contains("lyon-2");
     assertThat(cloud.machines.values()).containsExactly("machine-1", "machine-2");
   }
@@ -130,9 +130,9 @@ class CloudTest {
     install(1);
     user.edits(text -> text.replace("\"here\"", "there"));
 
-    String said = user.fails(ManagedGroup::apply);
+    String output = user.fails(ManagedGroup::apply);
 
-    assertThat(said).contains("would delete the machine of lyon-1 with its data");
+    assertThat(output).contains("would delete the machine of lyon-1 with its data");
     assertThat(user.states()).containsExactly("running");
   }
 
@@ -142,9 +142,9 @@ class CloudTest {
     cloud.lose("lyon-2");
     assertThat(user.status().get(1).problem()).contains("creates a new one");
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-2 gets a new machine. It will copy the data from the other instances.")
         .doesNotContain("lyon-1: start", "lyon-1: wait for the machine");
     assertThat(user.host("machine-4").hasJoined).isTrue();
@@ -155,9 +155,9 @@ class CloudTest {
     install(1);
     cloud.lose("lyon-1");
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said).contains("lyon-1 gets a new machine. The data on the old machine is lost");
+    assertThat(output).contains("lyon-1 gets a new machine. The data on the old machine is lost");
     assertThat(user.host("machine-2").isRunning()).isTrue();
   }
 
@@ -167,9 +167,9 @@ class CloudTest {
     cloud.lose("lyon-1");
     cloud.lose("lyon-2");
 
-    String said = user.fails(ManagedGroup::apply);
+    String output = user.fails(ManagedGroup::apply);
 
-    assertThat(said).contains("the cluster has no majority", "recover --lost lyon-1,lyon-2");
+    assertThat(output).contains("the cluster has no majority", "recover --lost lyon-1,lyon-2");
     assertThat(user.backups()).hasSize(1);
     assertThat(cloud.machines).containsOnlyKeys("lyon-3");
 
@@ -185,9 +185,9 @@ class CloudTest {
     install(1);
     cloud.machines.clear();
 
-    String said = user.fails(ManagedGroup::apply);
+    String output = user.fails(ManagedGroup::apply);
 
-    assertThat(said).contains("is running, but Terraform does not find it");
+    assertThat(output).contains("is running, but Terraform does not find it");
     assertThat(cloud.machines).isEmpty();
   }
 
@@ -199,9 +199,9 @@ class CloudTest {
     assertThat(user.fails(group -> group.destroy(false, false)))
         .contains("Terraform's state is missing", "add --force");
 
-    String said = user.runs(group -> group.destroy(false, true));
+    String output = user.runs(group -> group.destroy(false, true));
 
-    assertThat(said).contains("warning: if the machine of lyon-1 (machine-1) still exists");
+    assertThat(output).contains("warning: if the machine of lyon-1 (machine-1) still exists");
     assertThat(user.files.exists()).isFalse();
   }
 
@@ -210,9 +210,9 @@ class CloudTest {
     install(2);
     Home.delete(user.files.folder());
 
-    String said = user.fails(group -> group.destroy(false, false));
+    String output = user.fails(group -> group.destroy(false, false));
 
-    assertThat(said).contains("Restore that folder");
+    assertThat(output).contains("Restore that folder");
     assertThat(cloud.machines).hasSize(2);
     assertThat(user.files.exists()).isTrue();
   }

@@ -172,11 +172,11 @@ class CommandSequencesTest {
     if (hosts().size() == 1) {
       add();
     }
-    boolean newAuthority = random.nextBoolean();
+    boolean newCa = random.nextBoolean();
     List<String> before = files("node.crt");
     run(
-        "renew " + newAuthority,
-        group -> group.renew(newAuthority),
+        "renew " + newCa,
+        group -> group.renew(newCa),
         null,
         () -> assertThat(files("node.crt")).doesNotContainAnyElementsOf(before));
   }
@@ -225,7 +225,7 @@ class CommandSequencesTest {
       add();
     }
     int count = hosts().size();
-    String authority = hosts().getFirst().file("authority.crt");
+    String oldCa = hosts().getFirst().file("authority.crt");
     List<String> lost = loseHosts((count + 1) / 2);
     run(
         "recover without " + lost,
@@ -233,7 +233,7 @@ class CommandSequencesTest {
         group -> group.recover(lost.subList(1, lost.size()), false),
         () -> {
           assertThat(hosts()).hasSize(count - lost.size());
-          assertThat(files("authority.crt")).noneMatch(trusted -> trusted.contains(authority));
+          assertThat(files("authority.crt")).noneMatch(trusted -> trusted.contains(oldCa));
         });
   }
 
@@ -326,7 +326,9 @@ class CommandSequencesTest {
   }
 
   private List<FakeHost> hosts() throws IOException {
-    return user.files.read().instances().stream().map(one -> user.host(one.address())).toList();
+    return user.files.read().instances().stream()
+        .map(instance -> user.host(instance.address()))
+        .toList();
   }
 
   private List<String> files(String name) throws IOException {

@@ -43,9 +43,9 @@ class DashboardAccessTest {
     user.installs("a", "b", "c");
     assertThat(adminSettings("a").toString()).isEqualTo("{\"bind\":\"127.0.0.1:18083\"}");
 
-    String said = user.runs(set(HTTPS));
+    String output = user.runs(set(HTTPS));
 
-    assertThat(said).contains("connect to https://b:18083 from here").doesNotContain("warning");
+    assertThat(output).contains("connect to https://b:18083 from here").doesNotContain("warning");
     assertThat(adminSettings("a").path("bind").asString()).isEqualTo("0.0.0.0:18083");
     assertThat(addresses())
         .containsExactly("https://a:18083", "https://b:18083", "https://c:18083");
@@ -76,9 +76,9 @@ class DashboardAccessTest {
         "a");
     user.host("a").hasFirewall = true;
 
-    String said = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("1.0"));
 
-    assertThat(said).contains("warning: lyon-1: connect to https://a:18083 from here");
+    assertThat(output).contains("warning: lyon-1: connect to https://a:18083 from here");
     assertThat(user.host("a").configured)
         .isNotEmpty()
         .allSatisfy(

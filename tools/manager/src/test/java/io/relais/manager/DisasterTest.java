@@ -79,9 +79,9 @@ class DisasterTest {
     user.nodes.acknowledgeMessage();
     assertThat(user.plans(restore(backup, OWN_KEY))).contains("move their data aside");
 
-    String said = user.runs(restore(backup, OWN_KEY));
+    String output = user.runs(restore(backup, OWN_KEY));
 
-    assertThat(said).containsSubsequence("verify the backup", "lyon-1: stop", "test message");
+    assertThat(output).containsSubsequence("verify the backup", "lyon-1: stop", "test message");
     assertThat(messagesOn("a", "b", "c")).containsOnly(1);
     assertThat(user.host("c").setAside).containsExactly(2);
     assertThat(user.states()).containsOnly("running");
@@ -110,7 +110,7 @@ class DisasterTest {
     user.installs("a", "b", "c");
     user.nodes.acknowledgeMessage();
     Path backup = backUp();
-    String authority = user.host("a").file("authority.crt");
+    String oldCa = user.host("a").file("authority.crt");
     user.host("a").wipe();
     user.host("b").wipe();
     destroy("c");
@@ -120,7 +120,7 @@ class DisasterTest {
 
     assertThat(user.names()).containsExactly("lyon-1", "lyon-2");
     assertThat(messagesOn("a", "b")).containsOnly(1);
-    assertThat(user.host("a").file("authority.crt")).doesNotContain(authority);
+    assertThat(user.host("a").file("authority.crt")).doesNotContain(oldCa);
   }
 
   @Test
@@ -143,17 +143,17 @@ class DisasterTest {
   @Test
   void a_recovery_continues_with_the_newest_survivor_and_a_new_ca() throws IOException {
     user.installs("a", "b", "c", "d", "e");
-    String authority = user.host("a").file("authority.crt");
+    String oldCa = user.host("a").file("authority.crt");
     user.runs(group -> group.stop(List.of("lyon-1")));
     user.nodes.acknowledgeMessage();
     destroy("c", "d", "e");
 
-    String said = user.runs(recover("lyon-3", "d", "root@e"));
+    String output = user.runs(recover("lyon-3", "d", "root@e"));
 
-    assertThat(said).contains("lyon-2 has the newest data", "could serve old data");
+    assertThat(output).contains("lyon-2 has the newest data", "could serve old data");
     assertThat(messagesOn("a", "b")).containsOnly(1);
     assertThat(user.host("a").setAside).containsExactly(0);
-    assertThat(user.host("b").file("authority.crt")).doesNotContain(authority);
+    assertThat(user.host("b").file("authority.crt")).doesNotContain(oldCa);
     assertThat(user.host("b").listedMembers().propertyNames()).containsExactly("lyon-1", "lyon-2");
     assertThat(user.states()).containsExactly("running", "running");
   }

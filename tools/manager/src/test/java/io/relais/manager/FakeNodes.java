@@ -85,7 +85,7 @@ final class FakeNodes {
   /// A new cluster forms when all its nodes run.
   void onStart(FakeHost host) {
     List<FakeHost> clustered =
-        running().stream().filter(one -> one.isClustered() && !one.blocksCluster).toList();
+        running().stream().filter(node -> node.isClustered() && !node.blocksCluster).toList();
     if (members.isEmpty()
         && host.isClustered()
         && clustered.stream()
@@ -94,30 +94,30 @@ final class FakeNodes {
             .containsAll(host.listedMembers().propertyNames())) {
       assertThat(clustered)
           .as("nodes that bring data into a new cluster")
-          .filteredOn(one -> one.messages > 0 || one.hasJoined)
+          .filteredOn(node -> node.messages > 0 || node.hasJoined)
           .hasSizeLessThan(2)
-          .allMatch(one -> one.hasRecovered || !one.hasJoined);
-      clustered.forEach(one -> one.hasRecovered = false);
+          .allMatch(node -> node.hasRecovered || !node.hasJoined);
+      clustered.forEach(node -> node.hasRecovered = false);
       clustered.forEach(
-          one -> members.put(one.name(), one.listedMembers().path(one.name()).asString()));
+          node -> members.put(node.name(), node.listedMembers().path(node.name()).asString()));
     }
     admitMembers();
   }
 
   private void admitMembers() {
     running()
-        .forEach(one -> one.hasJoined |= members.containsKey(one.name()) && !one.blocksCluster);
-    int newest = serving().stream().mapToInt(one -> one.messages).max().orElse(0);
-    serving().forEach(one -> one.messages = newest);
+        .forEach(host -> host.hasJoined |= members.containsKey(host.name()) && !host.blocksCluster);
+    int newest = serving().stream().mapToInt(host -> host.messages).max().orElse(0);
+    serving().forEach(host -> host.messages = newest);
   }
 
   private List<FakeHost> serving() {
-    return running().stream().filter(one -> state(one).matches("ready|draining")).toList();
+    return running().stream().filter(host -> state(host).matches("ready|draining")).toList();
   }
 
   /// Stores one more message on the nodes that work.
   synchronized void acknowledgeMessage() {
-    assertThat(serving()).isNotEmpty().allSatisfy(one -> one.messages++);
+    assertThat(serving()).isNotEmpty().allSatisfy(host -> host.messages++);
   }
 
   private String state(FakeHost host) {
@@ -125,7 +125,7 @@ final class FakeNodes {
       return "gone";
     }
     if (host.hasJoined
-        && 2 * running().stream().filter(one -> members.containsKey(one.name())).count()
+        && 2 * running().stream().filter(other -> members.containsKey(other.name())).count()
             <= members.size()) {
       return "no-quorum";
     }
@@ -216,11 +216,11 @@ final class FakeNodes {
     }
     return members.entrySet().stream()
         .map(
-            one ->
+            member ->
                 describe(
-                    one.getKey(),
-                    one.getKey().equals(leader) ? "leader" : "follower",
-                    one.getValue()))
+                    member.getKey(),
+                    member.getKey().equals(leader) ? "leader" : "follower",
+                    member.getValue()))
         .toList();
   }
 
@@ -229,13 +229,13 @@ final class FakeNodes {
     node.putAll(Map.of("state", "gone", "lag", lags.getOrDefault(name, 0), "connections", 5));
     named(name)
         .forEach(
-            one ->
-                node.putAll(Map.of("state", state(one), "version", one.version() + "+2f0cfae3")));
+            host ->
+                node.putAll(Map.of("state", state(host), "version", host.version() + "+2f0cfae3")));
     return node;
   }
 
   private List<FakeHost> named(String name) {
-    return running().stream().filter(one -> one.name().equals(name)).toList();
+    return running().stream().filter(host -> host.name().equals(name)).toList();
   }
 
   /// Repeats the last messages, so that no test depends on whether its listeners came first.
@@ -279,10 +279,10 @@ final class FakeNodes {
       }
       case "DELETE " + NODES + "/*" -> {
         members.remove(name);
-        named(name).forEach(one -> one.process = "stopped");
+        named(name).forEach(host -> host.process = "stopped");
       }
-      case "PUT " + NODES + "/*/drain" -> named(name).forEach(one -> one.isDraining = true);
-      case "DELETE " + NODES + "/*/drain" -> named(name).forEach(one -> one.isDraining = false);
+      case "PUT " + NODES + "/*/drain" -> named(name).forEach(host -> host.isDraining = true);
+      case "DELETE " + NODES + "/*/drain" -> named(name).forEach(host -> host.isDraining = false);
       default -> {
         refuse(exchange, 400, "No such call: " + call);
         return;
@@ -295,7 +295,7 @@ final class FakeNodes {
     send(exchange, status, Map.of("type", "about:blank", "title", title, "status", status));
   }
 
-  private static void send(HttpExchange exchange, int status, Object answer) throws IOException {
-    new Response(status, Json.MAPPER.writeValueAsString(answer)).send(exchange);
+  private static void send(HttpExchange exchange, int status, Object body) throws IOException {
+    new Response(status, Json.MAPPER.writeValueAsString(body)).send(exchange);
   }
 }

@@ -49,7 +49,7 @@ public final class FakeSurroundings implements ManagerEnvironment, AutoCloseable
   }
 
   @Override
-  public boolean connect(String address, int port, @Nullable String authority) throws IOException {
+  public boolean connect(String address, int port, @Nullable String ca) throws IOException {
     for (FakeHost host : hosts()) {
       if (host.isRunning()
           && (host.address.equals(address) ? !host.hasFirewall : host.isAt(port))) {
@@ -60,7 +60,7 @@ public final class FakeSurroundings implements ManagerEnvironment, AutoCloseable
   }
 
   @Override
-  public void connectToDashboard(URI url, String authority) throws IOException {
+  public void connectToDashboard(URI url, String ca) throws IOException {
     FakeHost host = host(url.getHost());
     if (!host.isRunning() || host.hasFirewall || !host.hasHttps()) {
       throw new IOException("Connection refused");

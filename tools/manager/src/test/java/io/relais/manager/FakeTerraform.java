@@ -45,7 +45,7 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
 
   @Override
   public Process start(Path folder, List<String> arguments, Path output) throws IOException {
-    String said =
+    String text =
         switch (arguments.getFirst()) {
           case "init" -> {
             upgradesProviders = arguments.contains("-upgrade=true");
@@ -57,8 +57,8 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
           case "output" -> output();
           default -> throw new AssertionError("no such command: " + arguments);
         };
-    Files.writeString(output, said + "\n");
-    return new Ended(said.contains("Error: ") ? 1 : 0);
+    Files.writeString(output, text + "\n");
+    return new Ended(text.contains("Error: ") ? 1 : 0);
   }
 
   private String plan(Path folder, boolean destroys) throws IOException {
@@ -66,19 +66,19 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
         Json.MAPPER
             .readTree(Files.readString(folder.resolve("main.tf.json")))
             .at("/module/machines");
-    List<String> wanted =
+    List<String> desired =
         destroys ? List.of() : module.path("names").valueStream().map(JsonNode::asString).toList();
     plannedZone = module.path("zone").asString("");
-    Set<String> all = new TreeSet<>(wanted);
+    Set<String> all = new TreeSet<>(desired);
     all.addAll(machines.keySet());
     plan.clear();
-    all.forEach(name -> plan.add(new Change(name, actions(name, wanted.contains(name)))));
+    all.forEach(name -> plan.add(new Change(name, actions(name, desired.contains(name)))));
     return "";
   }
 
-  private List<String> actions(String name, boolean isWanted) {
-    if (!isWanted || !machines.containsKey(name)) {
-      return List.of(isWanted ? "create" : "delete");
+  private List<String> actions(String name, boolean isDesired) {
+    if (!isDesired || !machines.containsKey(name)) {
+      return List.of(isDesired ? "create" : "delete");
     }
     return tainted.contains(name) || !zone.equals(plannedZone)
         ? List.of("delete", "create")
@@ -88,10 +88,10 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
   private String show() {
     var json = Json.MAPPER.createObjectNode();
     var changes = json.putArray("resource_changes");
-    for (Change one : plan) {
-      var resource = changes.addObject().put("address", address(one.name));
+    for (Change planned : plan) {
+      var resource = changes.addObject().put("address", address(planned.name));
       var change = resource.putObject("change");
-      one.actions.forEach(change.putArray("actions")::add);
+      planned.actions.forEach(change.putArray("actions")::add);
       if (isScaleway()) {
         resource.put("type", "scaleway_instance_server");
         change
@@ -99,10 +99,10 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
             .put("type", module.path("type").asString("PLAY2-PICO"))
             .put("image", "debian_bookworm");
       }
-      if (machines.containsKey(one.name)) {
-        change.putObject("before").put("id", machines.get(one.name));
+      if (machines.containsKey(planned.name)) {
+        change.putObject("before").put("id", machines.get(planned.name));
       }
-      if (tainted.contains(one.name) && one.actions.size() > 1) {
+      if (tainted.contains(planned.name) && planned.actions.size() > 1) {
         resource.put("action_reason", "replace_because_tainted");
       }
     }
@@ -142,23 +142,23 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
   private String apply(Path folder) throws IOException {
     Files.writeString(folder.resolve("terraform.tfstate"), "{}");
     zone = plannedZone;
-    var said = new StringJoiner("\n");
-    for (Change one : plan) {
-      if (one.actions.contains("delete")) {
-        lose(one.name);
-        said.add(address(one.name) + ": Destruction complete");
+    var log = new StringJoiner("\n");
+    for (Change change : plan) {
+      if (change.actions.contains("delete")) {
+        lose(change.name);
+        log.add(address(change.name) + ": Destruction complete");
       }
     }
-    for (Change one : plan) {
-      if (one.actions.contains("create")) {
+    for (Change change : plan) {
+      if (change.actions.contains("create")) {
         if (machines.size() >= quota) {
-          return said + "\nError: servers have reached their quota (%d/%d)".formatted(quota, quota);
+          return log + "\nError: servers have reached their quota (%d/%d)".formatted(quota, quota);
         }
-        machines.put(one.name, "machine-" + ++created);
-        said.add(address(one.name) + ": Creation complete");
+        machines.put(change.name, "machine-" + ++created);
+        log.add(address(change.name) + ": Creation complete");
       }
     }
-    return said.toString();
+    return log.toString();
   }
 
   /// Deletes a machine, as the console of a cloud would.

@@ -51,9 +51,9 @@ class InstallationTest {
   void three_hosts_become_a_cluster_with_a_certificate_each() throws IOException {
     user.creates("a", "b", "c");
 
-    String said = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("1.0"));
 
-    assertThat(said)
+    assertThat(output)
         .containsSubsequence("wait for the cluster", "between every pair of nodes")
         .doesNotContain("join", "back up", "warning");
     assertThat(user.nodes.members.values()).containsExactly("a:7883", "b:7883", "c:7883");
@@ -74,9 +74,9 @@ class InstallationTest {
     user.installs("a");
     user.runs(group -> assertThat(group.firstPasswordOnce()).hasSize(20));
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said.lines())
+    assertThat(output.lines())
         .containsExactly("send a test message", "lyon-1: connect to a:1883 from here");
     user.runs(group -> assertThat(group.firstPasswordOnce()).isNull());
   }
@@ -106,9 +106,9 @@ class InstallationTest {
     user.host("a").isReachable = false;
     user.host("c").allowsSudo = false;
 
-    String said = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("1.0"));
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-1: cannot reach a", "lyon-3: sudo on c needs a password")
         .doesNotContain("lyon-2");
     assertThat(user.host("b").isBare()).isTrue();
@@ -120,9 +120,9 @@ class InstallationTest {
     user.host("a").findings = "warning|the clock is not synchronized|turn on NTP";
     user.host("b").findings = "problem|port 1883 is taken|choose another port";
 
-    String said = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("1.0"));
 
-    assertThat(said)
+    assertThat(output)
         .contains(
             "warning: lyon-1: the clock is not synchronized; turn on NTP",
             "lyon-2: check the machine: port 1883 is taken; choose another port");
@@ -136,10 +136,10 @@ class InstallationTest {
     Home.delete(user.files.folder());
     user.creates("a");
 
-    String said = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("2.0"));
     user.runs(group -> group.destroy(false, false));
 
-    assertThat(said).contains("already belongs to the instance lyon-1.");
+    assertThat(output).contains("already belongs to the instance lyon-1.");
     assertThat(user.host("a").isRunning()).isTrue();
     assertThat(user.host("a").version()).isEqualTo("1.0");
   }
@@ -153,9 +153,9 @@ class InstallationTest {
         .doesNotContain("start");
     user.host("b").failures.clear();
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said).containsOnlyOnce("install Relais").contains("lyon-2: install Relais 1.0");
+    assertThat(output).containsOnlyOnce("install Relais").contains("lyon-2: install Relais 1.0");
     assertThat(user.states()).containsOnly("running");
   }
 
@@ -164,9 +164,10 @@ class InstallationTest {
     user.creates("a", "b");
     user.host("b").fatal.add("1.0-");
 
-    String said = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("1.0"));
 
-    assertThat(said).endsWith("lyon-2 failed to start. Its log ends with:\n  relais: cannot start");
+    assertThat(output)
+        .endsWith("lyon-2 failed to start. Its log ends with:\n  relais: cannot start");
     assertThat(user.states()).containsExactly("starting", "failed");
   }
 
@@ -175,9 +176,9 @@ class InstallationTest {
     user.creates("a");
     user.host("a").hasFirewall = true;
 
-    String said = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("1.0"));
 
-    assertThat(said).containsPattern("warning: .*open the port in the firewall");
+    assertThat(output).containsPattern("warning: .*open the port in the firewall");
   }
 
   @Test
@@ -185,9 +186,9 @@ class InstallationTest {
     user.creates("a");
     user.host("a").ownsPort = false;
 
-    String said = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("1.0"));
 
-    assertThat(said).contains("lyon-1 is not ready after 5 s (--timeout)");
+    assertThat(output).contains("lyon-1 is not ready after 5 s (--timeout)");
     assertThat(user.nodes.secretsReceived).isZero();
   }
 
@@ -197,9 +198,9 @@ class InstallationTest {
     user.runs(user.upgrade("2.0"));
     user.host("b").wipe();
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-2: install Relais 2.0")
         .doesNotContain("lyon-1: start", "lyon-3: start", "restart");
     assertThat(user.versions()).containsExactly("2.0", "2.0", "2.0");
@@ -211,9 +212,9 @@ class InstallationTest {
     user.host("a").spoilFiles();
     user.host("c").process = "stopped";
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-1: write configuration", "lyon-3: start")
         .doesNotContain("lyon-1: start", "lyon-2: write", "restart", "install");
     assertThat(user.states()).containsOnly("running");
@@ -262,8 +263,8 @@ class InstallationTest {
     user.installs("a");
     user.edits(text -> text.replace("instances:", "instances: ["));
 
-    String said = user.fails(ManagedGroup::apply);
-    Path copy = Path.of(said.replaceFirst("(?s).*last working version: ", ""));
+    String output = user.fails(ManagedGroup::apply);
+    Path copy = Path.of(output.replaceFirst("(?s).*last working version: ", ""));
     Files.copy(copy, user.files.file(), StandardCopyOption.REPLACE_EXISTING);
 
     assertThat(user.runs(ManagedGroup::apply)).doesNotContain("start");
@@ -282,9 +283,9 @@ class InstallationTest {
     user.installs("a", "b");
     user.edits(text -> text.replace(right, wrong));
 
-    String said = user.fails(ManagedGroup::apply);
+    String output = user.fails(ManagedGroup::apply);
 
-    assertThat(said).contains(message);
+    assertThat(output).contains(message);
     assertThat(user.surroundings.hosts()).allMatch(host -> host.isRunning() && host.starts == 1);
   }
 
@@ -295,9 +296,9 @@ class InstallationTest {
     user.host("b").offeredDocker = "26.1";
     user.host("c").docker = "stopped";
 
-    String said = user.runs(User.add("b", "c"));
+    String output = user.runs(User.add("b", "c"));
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-2: install Docker", "lyon-3: start Docker")
         .doesNotContain("lyon-1: install Docker");
     assertThat(user.files.read().dockerVersion()).isNull();
@@ -310,9 +311,9 @@ class InstallationTest {
     user.edits(text -> text + "docker-version: 19.3.1\n");
     user.host("a").docker = "held";
 
-    String said = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("1.0"));
 
-    assertThat(said)
+    assertThat(output)
         .contains(
             "lyon-1: allow security updates for Docker",
             "lyon-2 got Docker 20.10, because apt does not offer 19.3.1");
@@ -327,9 +328,9 @@ class InstallationTest {
         text ->
             text.replace("mosquitto:2", "mosquitto:2.1") + "settings: {allow_anonymous: true}\n");
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said)
+    assertThat(output)
         .contains("a:1883 accepts clients without a password")
         .doesNotContain("back up", "API key");
     assertThat(user.versions()).containsExactly("mosquitto-2.1");

@@ -23,9 +23,9 @@ class MembersTest {
       throws IOException {
     user.installs("a");
 
-    String said = user.runs(User.add("b", "c"));
+    String output = user.runs(User.add("b", "c"));
 
-    assertThat(said)
+    assertThat(output)
         .containsSubsequence(
             "back up", "lyon-2: start", "lyon-1: connect to lyon-2", "lyon-1: start")
         .containsSubsequence("lyon-1: connect to lyon-3", "lyon-1: start")
@@ -53,9 +53,9 @@ class MembersTest {
     user.installs("a");
     user.host("b").fatal.add("1.0-");
 
-    String said = user.fails(User.add("b"));
+    String output = user.fails(User.add("b"));
 
-    assertThat(said).contains("lyon-2 failed to start").doesNotContain("lyon-1: start");
+    assertThat(output).contains("lyon-2 failed to start").doesNotContain("lyon-1: start");
     assertThat(user.fails(remove("lyon-1", false))).contains("Only lyon-1 has the data");
     user.runs(remove("lyon-2", false));
     assertThat(user.states()).containsExactly("running");
@@ -67,9 +67,9 @@ class MembersTest {
     user.installs("a");
     user.host("a").reachesOthers = false;
 
-    String said = user.fails(User.add("b"));
+    String output = user.fails(User.add("b"));
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-1: connect to lyon-2", "Check that the instances can reach each other");
     assertThat(user.host("a").starts).isEqualTo(1);
   }
@@ -79,9 +79,9 @@ class MembersTest {
     user.installs("a");
     user.host("a").fatal.add("cluster:");
 
-    String said = user.fails(User.add("b", "c"));
+    String output = user.fails(User.add("b", "c"));
 
-    assertThat(said).contains("running again on lyon-1.");
+    assertThat(output).contains("running again on lyon-1.");
     assertThat(user.status().getFirst().role()).isEqualTo("single");
   }
 
@@ -90,9 +90,9 @@ class MembersTest {
     user.installs("a", "b", "c");
     user.nodes.refusals = 2;
 
-    String said = user.runs(User.add("d"));
+    String output = user.runs(User.add("d"));
 
-    assertThat(said).contains("lyon-4: join the cluster").doesNotContain("restart", "back up");
+    assertThat(output).contains("lyon-4: join the cluster").doesNotContain("restart", "back up");
     assertThat(user.nodes.members).containsEntry("lyon-4", "d:7883");
     assertThat(user.surroundings.hosts()).allMatch(host -> host.starts == 1);
   }
@@ -101,9 +101,9 @@ class MembersTest {
   void a_removed_instance_leaves_the_cluster_and_then_its_host() throws IOException {
     user.installs("a", "b", "c");
 
-    String said = user.runs(remove("lyon-1", false));
+    String output = user.runs(remove("lyon-1", false));
 
-    assertThat(said.lines())
+    assertThat(output.lines())
         .containsExactly(
             "lyon-1: drain, and leave the cluster",
             "remove lyon-1 from the configuration of lyon-2, lyon-3",
@@ -119,9 +119,9 @@ class MembersTest {
     user.installs("a", "b", "c");
     user.kills(remove("lyon-3", false), "lyon-3: stop");
 
-    String said = user.runs(remove("lyon-3", false));
+    String output = user.runs(remove("lyon-3", false));
 
-    assertThat(said).doesNotContain("leave");
+    assertThat(output).doesNotContain("leave");
     assertThat(user.host("c").isBare()).isTrue();
   }
 
@@ -130,9 +130,9 @@ class MembersTest {
     user.installs("a", "b", "c");
     user.nodes.refusals = Integer.MAX_VALUE;
 
-    String said = user.fails(remove("lyon-3", false));
+    String output = user.fails(remove("lyon-3", false));
 
-    assertThat(said).contains("There is no leader");
+    assertThat(output).contains("There is no leader");
     assertThat(user.states()).containsExactly("running", "running", "running");
   }
 
@@ -142,9 +142,9 @@ class MembersTest {
     user.host("c").isReachable = false;
     assertThat(user.fails(remove("lyon-3", false))).contains("add --force");
 
-    String said = user.runs(remove("lyon-3", true));
+    String output = user.runs(remove("lyon-3", true));
 
-    assertThat(said).contains("warning: lyon-3 was left unchanged");
+    assertThat(output).contains("warning: lyon-3 was left unchanged");
     assertThat(user.nodes.members).containsOnlyKeys("lyon-1", "lyon-2");
     assertThat(user.names()).containsExactly("lyon-1", "lyon-2");
   }
@@ -154,9 +154,9 @@ class MembersTest {
     user.installs("a", "b");
     user.host("b").process = "stopped";
 
-    String said = user.fails(remove("lyon-2", true));
+    String output = user.fails(remove("lyon-2", true));
 
-    assertThat(said).contains("More than half of them must be running");
+    assertThat(output).contains("More than half of them must be running");
     assertThat(user.host("b").hasData).isTrue();
   }
 
@@ -165,9 +165,9 @@ class MembersTest {
     user.installs("a", "b");
     user.runs(remove("lyon-2", false));
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said).doesNotContain("start");
+    assertThat(output).doesNotContain("start");
     assertThat(user.host("a").isClustered()).isTrue();
     assertThat(user.fails(remove("lyon-1", false))).contains("the last instance");
   }
@@ -178,9 +178,9 @@ class MembersTest {
     user.strikesOut("lyon-3");
     user.strikesOut("lyon-4");
 
-    String said = user.runs(remove("lyon-4", true));
+    String output = user.runs(remove("lyon-4", true));
 
-    assertThat(said).contains("lyon-4 is not in the group's file");
+    assertThat(output).contains("lyon-4 is not in the group's file");
     assertThat(user.fails(group -> group.destroy(false, false))).contains("lyon-3 is installed");
   }
 
@@ -241,9 +241,9 @@ class MembersTest {
     user.installs("a");
     user.edits(text -> text.replace("lyon-1", "other"));
 
-    String said = user.fails(group -> group.destroy(false, false));
+    String output = user.fails(group -> group.destroy(false, false));
 
-    assertThat(said).contains("lyon-1 is installed");
+    assertThat(output).contains("lyon-1 is installed");
     assertThat(user.files.exists()).isTrue();
   }
 

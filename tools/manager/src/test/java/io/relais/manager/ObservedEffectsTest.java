@@ -110,11 +110,11 @@ class ObservedEffectsTest {
     user.installs("a", "b", "c", "d");
     user.host("b").isReachable = false;
 
-    String said = user.runs(group -> group.remove("lyon-4", false));
+    String output = user.runs(group -> group.remove("lyon-4", false));
     user.host("b").isReachable = true;
     user.runs(ManagedGroup::apply);
 
-    assertThat(said).contains("warning: the configuration of lyon-2 may still list lyon-4");
+    assertThat(output).contains("warning: the configuration of lyon-2 may still list lyon-4");
     assertThat(user.host("b").listedMembers().has("lyon-4")).isFalse();
   }
 
@@ -124,9 +124,9 @@ class ObservedEffectsTest {
     user.creates("a", "b", "c");
     user.host("b").blocksCluster = true;
 
-    String said = user.fails(user.upgrade("1.0"));
+    String output = user.fails(user.upgrade("1.0"));
 
-    assertThat(said).contains("lyon-1, lyon-3 cannot connect to lyon-2 at b:7883");
+    assertThat(output).contains("lyon-1, lyon-3 cannot connect to lyon-2 at b:7883");
     assertThat(Duration.ofNanos(user.surroundings.nanos())).isLessThan(Duration.ofSeconds(40));
   }
 

@@ -28,9 +28,9 @@ class OperationTest {
     assertThat(user.fails(group -> group.restart(List.of("lyon-3"))))
         .contains("lyon-2 is not running");
 
-    String said = user.runs(group -> group.start(List.of()));
+    String output = user.runs(group -> group.start(List.of()));
 
-    assertThat(said.lines()).containsExactly("lyon-2: start", "wait until ready");
+    assertThat(output.lines()).containsExactly("lyon-2: start", "wait until ready");
     assertThat(user.states()).containsOnly("running");
   }
 
@@ -39,9 +39,9 @@ class OperationTest {
     user.installs("a", "b", "c");
     user.host("c").process = "failed";
 
-    String said = user.runs(group -> group.restart(List.of()));
+    String output = user.runs(group -> group.restart(List.of()));
 
-    assertThat(said).containsSubsequence("lyon-3: restart", "lyon-2: restart", "lyon-1: restart");
+    assertThat(output).containsSubsequence("lyon-3: restart", "lyon-2: restart", "lyon-1: restart");
     assertThat(user.nodes.restartedWithClients).isEmpty();
     assertThat(user.states()).containsOnly("running");
   }
@@ -51,11 +51,12 @@ class OperationTest {
   void nobody_waits_for_a_minority_to_become_ready(boolean restarts) throws IOException {
     user.installs("a", "b", "c");
     user.runs(group -> group.stop(List.of()));
-    List<String> one = List.of("lyon-1");
+    List<String> minority = List.of("lyon-1");
 
-    String said = user.runs(restarts ? group -> group.restart(one) : group -> group.start(one));
+    String output =
+        user.runs(restarts ? group -> group.restart(minority) : group -> group.start(minority));
 
-    assertThat(said).contains("when more than half of its instances are running");
+    assertThat(output).contains("when more than half of its instances are running");
     assertThat(user.states()).containsExactly("no-quorum", "stopped", "stopped");
   }
 
@@ -65,9 +66,9 @@ class OperationTest {
     user.host("a").process = "stopped";
     user.host("c").isReachable = false;
 
-    String said = user.runs(group -> group.start(List.of("lyon-1")));
+    String output = user.runs(group -> group.start(List.of("lyon-1")));
 
-    assertThat(said).contains("warning: lyon-3 was left unchanged");
+    assertThat(output).contains("warning: lyon-3 was left unchanged");
     assertThat(user.states()).containsExactly("running", "running", "unreachable");
   }
 
@@ -106,11 +107,11 @@ class OperationTest {
     user.host("b").failures.put("id -un", "");
 
     String logs = user.runs(group -> group.logs(List.of(), 10, false));
-    String said = user.fails(group -> group.run(List.of(), List.of("id", "-un"), true));
+    String output = user.fails(group -> group.run(List.of(), List.of("id", "-un"), true));
 
     assertThat(logs.lines())
         .containsExactlyInAnyOrder("lyon-1 | Relais is ready", "lyon-2 | Relais is ready");
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-1 | root: id -un")
         .endsWith("\nlyon-2: the command failed with exit code 7");
   }

@@ -28,7 +28,10 @@ class RenewalTest {
     user.runs(group -> group.renew(false));
 
     List<Map<String, String>> files = user.host("b").configured;
-    assertThat(files).extracting(one -> one.get("node.crt")).hasSize(2).doesNotHaveDuplicates();
+    assertThat(files)
+        .extracting(release -> release.get("node.crt"))
+        .hasSize(2)
+        .doesNotHaveDuplicates();
     assertThat(files.getLast().get("authority.crt"))
         .isEqualTo(files.getFirst().get("authority.crt"));
     assertThat(user.host("b").starts).isEqualTo(1);
@@ -67,13 +70,13 @@ class RenewalTest {
 
   private static boolean trusts(Map<String, String> node, Map<String, String> other)
       throws GeneralSecurityException {
-    Certificate shown = read(other, "node.crt").iterator().next();
-    return read(node, "authority.crt").stream().anyMatch(authority -> hasSigned(authority, shown));
+    Certificate presented = read(other, "node.crt").iterator().next();
+    return read(node, "authority.crt").stream().anyMatch(ca -> hasSigned(ca, presented));
   }
 
-  private static boolean hasSigned(Certificate authority, Certificate shown) {
+  private static boolean hasSigned(Certificate ca, Certificate presented) {
     try {
-      shown.verify(authority.getPublicKey());
+      presented.verify(ca.getPublicKey());
       return true;
     } catch (GeneralSecurityException _) {
       return false;

@@ -26,9 +26,9 @@ class UpgradeTest {
     user.installs("a", "b", "c");
     user.nodes.leader = "lyon-2";
 
-    String said = user.runs(user.upgrade("2.0"));
+    String output = user.runs(user.upgrade("2.0"));
 
-    assertThat(said)
+    assertThat(output)
         .containsSubsequence(
             "install Relais 2.0",
             "back up the data",
@@ -51,9 +51,9 @@ class UpgradeTest {
   void an_upgrade_offers_to_rebalance_but_moves_no_clients_afterwards() throws IOException {
     user.installs("a", "b", "c");
 
-    String said = user.runs(user.upgrade("2.0"));
+    String output = user.runs(user.upgrade("2.0"));
 
-    assertThat(said).contains("relais ctl cluster rebalance --wait");
+    assertThat(output).contains("relais ctl cluster rebalance --wait");
     assertThat(user.nodes.wasRebalanced).isFalse();
   }
 
@@ -63,9 +63,9 @@ class UpgradeTest {
     Group before = user.files.read();
     user.surroundings.hosts().forEach(host -> host.fatal.add("2.0-"));
 
-    String said = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("2.0"));
 
-    assertThat(said)
+    assertThat(output)
         .contains("relais: cannot start", "are running again on lyon-2.")
         .containsOnlyOnce("restart with Relais");
     assertThat(user.versions()).containsOnly("1.0");
@@ -80,9 +80,9 @@ class UpgradeTest {
     user.fails(user.upgrade("2.0"));
     assertThat(user.versions()).containsExactly("1.0", "2.0", "1.0");
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said).containsOnlyOnce("restart").doesNotContain("back up");
+    assertThat(output).containsOnlyOnce("restart").doesNotContain("back up");
     assertThat(user.versions()).containsOnly("1.0");
   }
 
@@ -91,9 +91,9 @@ class UpgradeTest {
     user.installs("a", "b", "c");
     user.nodes.deafVersion = "2.0";
 
-    String said = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("2.0"));
 
-    assertThat(said)
+    assertThat(output)
         .contains("no message was delivered from", "lyon-1 to lyon-2", "running again on lyon-2");
     assertThat(user.versions()).containsOnly("1.0");
   }
@@ -103,9 +103,9 @@ class UpgradeTest {
     user.installs("a", "b", "c");
     user.nodes.lags.put("lyon-3", 51);
 
-    String said = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("2.0"));
 
-    assertThat(said).contains("lyon-3 is not ready after 5 s", "ports 7883 and 7983");
+    assertThat(output).contains("lyon-3 is not ready after 5 s", "ports 7883 and 7983");
     assertThat(user.surroundings.hosts()).allMatch(host -> host.starts == 1);
   }
 
@@ -138,9 +138,9 @@ class UpgradeTest {
     user.host("b").fatal.add("2.0-");
     user.kills(user.upgrade("2.0"), "lyon-2: wait");
 
-    String said = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("2.0"));
 
-    assertThat(said).contains("running again on lyon-2.");
+    assertThat(output).contains("running again on lyon-2.");
     assertThat(user.versions()).containsOnly("1.0");
     assertThat(user.files.read().packageId()).startsWith("1.0-");
   }
@@ -151,9 +151,9 @@ class UpgradeTest {
     user.kills(user.upgrade("2.0"), "lyon-2: restart");
     assertThat(user.states()).containsExactly("running", "draining", "running");
 
-    String said = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("1.0"));
 
-    assertThat(said).contains("lyon-2: accept clients again").doesNotContain("restart");
+    assertThat(output).contains("lyon-2: accept clients again").doesNotContain("restart");
     assertThat(user.states()).containsOnly("running");
   }
 
@@ -162,9 +162,9 @@ class UpgradeTest {
     user.installs("a");
     user.host("a").fatal.add("relais.yaml");
 
-    String said = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("2.0"));
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-1 failed to start", "The rollback also failed")
         .doesNotContain("running again");
   }
@@ -175,9 +175,9 @@ class UpgradeTest {
     user.edits(text -> text + "settings: {limits: {payload-byte: 2MiB}}\n");
     user.host("c").failures.put("configure", "did you mean limits.payload-bytes?");
 
-    String said = user.fails(ManagedGroup::apply);
+    String output = user.fails(ManagedGroup::apply);
 
-    assertThat(said)
+    assertThat(output)
         .contains("lyon-3: write configuration and certificate: did you mean")
         .doesNotContain("restart");
     assertThat(user.host("a").file("relais.yaml")).doesNotContain("payload-byte");
@@ -189,9 +189,9 @@ class UpgradeTest {
     user.host("a").fatal.add("NoSuchOption");
     user.edits(text -> text + "jvm-options: -XX:+NoSuchOption\n");
 
-    String said = user.fails(ManagedGroup::apply);
+    String output = user.fails(ManagedGroup::apply);
 
-    assertThat(said).contains("running again on lyon-1").doesNotContain("back up");
+    assertThat(output).contains("running again on lyon-1").doesNotContain("back up");
     assertThat(user.host("a").file("environment")).doesNotContain("NoSuchOption");
     assertThat(user.states()).containsExactly("running");
   }
@@ -205,9 +205,9 @@ class UpgradeTest {
     user.edits(
         text -> text.replace("address: \"b\"", "address: b\n  settings: {log: {level: debug}}"));
 
-    String said = user.runs(ManagedGroup::apply);
+    String output = user.runs(ManagedGroup::apply);
 
-    assertThat(said).containsOnlyOnce("restart").contains("lyon-2: restart");
+    assertThat(output).containsOnlyOnce("restart").contains("lyon-2: restart");
     assertThat(user.host("b").file("relais.yaml")).contains("debug", "json").doesNotContain("warn");
   }
 
@@ -233,9 +233,9 @@ class UpgradeTest {
     user.installs("a");
     user.runs(group -> group.stop(List.of()));
 
-    String said = user.fails(user.upgrade("2.0"));
+    String output = user.fails(user.upgrade("2.0"));
 
-    assertThat(said).contains("no backup can be made");
+    assertThat(output).contains("no backup can be made");
     assertThat(user.versions()).containsExactly("1.0");
   }
 
@@ -246,9 +246,9 @@ class UpgradeTest {
     Path file =
         Files.write(user.folder.resolve("cut.tar.gz"), Arrays.copyOf(whole, whole.length - 8));
 
-    String said = user.fails(group -> group.upgrade(file));
+    String output = user.fails(group -> group.upgrade(file));
 
-    assertThat(said).contains("cut.tar.gz is damaged", "relais package --archive");
+    assertThat(output).contains("cut.tar.gz is damaged", "relais package --archive");
   }
 
   @Test

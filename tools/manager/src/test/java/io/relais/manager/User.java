@@ -180,7 +180,7 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
   }
 
   List<String> versions() throws IOException {
-    return status().stream().map(one -> String.valueOf(one.version())).toList();
+    return status().stream().map(entry -> String.valueOf(entry.version())).toList();
   }
 
   List<String> names() throws IOException {

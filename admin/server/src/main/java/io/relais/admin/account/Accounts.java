@@ -84,20 +84,20 @@ public final class Accounts {
     }
     Stored account = shelf.get(username);
     String hash = account == null ? null : account.passwordHash();
-    var right = new FutureTask<>(() -> passwords.matches(username, password, hash));
+    var passwordCheck = new FutureTask<>(() -> passwords.matches(username, password, hash));
     try {
-      if (!passwords.execute(address, right)) {
+      if (!passwords.execute(address, passwordCheck)) {
         throw ApiException.unavailable("The node is stopping");
       }
       // The queue limits this wait. With a time limit, guesses could keep a user out.
-      return right.get() ? account : null;
+      return passwordCheck.get() ? account : null;
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
       throw ApiException.unavailable("The node is stopping");
     } catch (ExecutionException e) {
       throw new IllegalStateException("The password cannot be checked", e.getCause());
     } finally {
-      right.cancel(false);
+      passwordCheck.cancel(false);
       waiting.giveBack(address, 1);
     }
   }
@@ -122,8 +122,8 @@ public final class Accounts {
   }
 
   /// An account that does not exist becomes an administrator.
-  void reset(String username, String passwordHash, Instant askedAt) {
-    changes.putLater(username, askedAt);
+  void reset(String username, String passwordHash, Instant requestedAt) {
+    changes.putLater(username, requestedAt);
     Stored old = shelf.get(username);
     shelf.put(
         username,

@@ -28,26 +28,27 @@ public final class KeyCreators {
   }
 
   /// Leaves out keys that are gone, so that a chain does not grow with each rotation.
-  void note(String id, Caller by) {
-    chains.put(id, chainOf(by));
+  void note(String id, Caller creator) {
+    chains.put(id, chainOf(creator));
   }
 
-  /// @param by null: the key is removed
-  Command change(String id, @Nullable Caller by) {
-    return chains.change(id, by == null ? null : chainOf(by));
+  /// @param creator null: the key is removed
+  Command change(String id, @Nullable Caller creator) {
+    return chains.change(id, creator == null ? null : chainOf(creator));
   }
 
-  private String[] chainOf(Caller by) {
-    String keyId = by.keyId();
+  private String[] chainOf(Caller creator) {
+    String keyId = creator.keyId();
     Stream<String> chain =
         keyId == null
-            ? Stream.of(ACCOUNT + by.name())
+            ? Stream.of(ACCOUNT + creator.name())
             : Stream.concat(
                 Stream.of(KEY + keyId),
                 of(keyId).stream()
                     .filter(
-                        one ->
-                            !one.startsWith(KEY) || keyExists.test(one.substring(KEY.length()))));
+                        ancestor ->
+                            !ancestor.startsWith(KEY)
+                                || keyExists.test(ancestor.substring(KEY.length()))));
     return chain.toArray(String[]::new);
   }
 

@@ -38,9 +38,11 @@ final class KeyUses {
   }
 
   synchronized @Nullable Instant last(String id) {
-    Use own = here.get(id);
-    Instant any = stored.get(id);
-    return own != null && (any == null || own.at.isAfter(any)) ? own.at : any;
+    Use localUse = here.get(id);
+    Instant storedAt = stored.get(id);
+    return localUse != null && (storedAt == null || localUse.at.isAfter(storedAt))
+        ? localUse.at
+        : storedAt;
   }
 
   synchronized void keepOnly(Set<String> ids) {

@@ -79,13 +79,13 @@ public final class PasswordResets implements AutoCloseable {
     Path unfinished = Path.of(file + ".unfinished");
     String where = data.toAbsolutePath().normalize().toString();
     try {
-      UserPrincipal node = Files.getOwner(data.resolve(OF_THE_NODE));
+      UserPrincipal nodeUser = Files.getOwner(data.resolve(OF_THE_NODE));
       Files.deleteIfExists(data.resolve(REFUSAL_FILE));
       PrivateFiles.write(unfinished, account + "\n" + Passwords.hash(password) + "\n");
       try {
         Files.getFileAttributeView(
                 unfinished, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-            .setOwner(node);
+            .setOwner(nodeUser);
         return Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(unfinished);
@@ -110,7 +110,7 @@ public final class PasswordResets implements AutoCloseable {
   /// Applies the requests that wait, the oldest first.
   public void apply() {
     try (Stream<Path> files = Files.list(data)) {
-      for (Path file : files.filter(one -> one.toString().endsWith(ENDING)).sorted().toList()) {
+      for (Path file : files.filter(path -> path.toString().endsWith(ENDING)).sorted().toList()) {
         if (store.hasQuorum()) {
           apply(file);
           Files.delete(file);
@@ -126,25 +126,25 @@ public final class PasswordResets implements AutoCloseable {
 
   private void apply(Path file) throws IOException {
     // Other users may be able to write to the directory.
-    boolean isOwn =
+    boolean isOwnedByNode =
         Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
             && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS)
                 .equals(Files.getOwner(data.resolve(OF_THE_NODE)));
     List<String> lines =
-        isOwn ? new String(Files.readAllBytes(file), UTF_8).lines().toList() : List.of();
+        isOwnedByNode ? new String(Files.readAllBytes(file), UTF_8).lines().toList() : List.of();
     if (lines.size() != 2 || !lines.getLast().startsWith("$")) {
       LOG.warn("{} is ignored, because it is damaged or belongs to another user", file);
       return;
     }
     String account = lines.getFirst();
-    Instant askedAt = Files.getLastModifiedTime(file).toInstant();
-    String refusal = refusal(account, askedAt);
+    Instant requestedAt = Files.getLastModifiedTime(file).toInstant();
+    String refusal = refusal(account, requestedAt);
     if (refusal != null) {
       LOG.warn("`relais store reset-password` has changed nothing: {}", refusal);
       PrivateFiles.write(data.resolve(REFUSAL_FILE), refusal);
       return;
     }
-    accounts.reset(account, lines.getLast(), askedAt);
+    accounts.reset(account, lines.getLast(), requestedAt);
     tokens.closeOthers(account, "");
     audit.noteCommand("relais store reset-password", Map.of("username", account));
     if (account.equals(Accounts.FIRST)) {
@@ -153,8 +153,8 @@ public final class PasswordResets implements AutoCloseable {
     LOG.info("`relais store reset-password` has given the account '{}' a new password", account);
   }
 
-  private @Nullable String refusal(String account, Instant askedAt) {
-    if (accounts.hasChangedSince(account, askedAt)) {
+  private @Nullable String refusal(String account, Instant requestedAt) {
+    if (accounts.hasChangedSince(account, requestedAt)) {
       return "the account '%s' was changed after this request".formatted(account);
     }
     if (account.equals(Accounts.FIRST) || accounts.get(account) != null) {

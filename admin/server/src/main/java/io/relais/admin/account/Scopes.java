@@ -29,9 +29,9 @@ public final class Scopes {
   private Map<String, Role> all() {
     var all = new TreeMap<String, Role>();
     all.put(METRICS, Role.VIEWER);
-    for (Operation one : operations.all()) {
-      Role needed = one.role();
-      String scope = one.scope();
+    for (Operation operation : operations.all()) {
+      Role needed = operation.role();
+      String scope = operation.scope();
       if (needed != null && scope != null) {
         all.merge(scope, needed, (a, b) -> a.includes(b) ? b : a);
       }
@@ -45,13 +45,13 @@ public final class Scopes {
   /// Checks the scopes of a new key.
   ///
   /// @param given null: it has none
-  /// @param maker creates the key, and can only give it scopes that it has itself
+  /// @param creator creates the key, and can only give it scopes that it has itself
   /// @return the scopes, sorted and without duplicates; null: none
   public @Nullable List<String> checked(
-      @Nullable List<String> given, Role role, Caller maker, FieldCheck check) {
+      @Nullable List<String> given, Role role, Caller creator, FieldCheck check) {
     if (given == null) {
       check.require(
-          maker.scopes() == null,
+          creator.scopes() == null,
           "scopes",
           "are missing; a key with scopes can only create keys with scopes");
       return null;
@@ -65,8 +65,8 @@ public final class Scopes {
     for (int i = 0; i < given.size(); i++) {
       String scope = String.valueOf(given.get(i));
       String at = "scopes[" + i + "]";
-      Role least = all.get(scope);
-      if (least == null) {
+      Role minimumRole = all.get(scope);
+      if (minimumRole == null) {
         check.require(
             false,
             at,
@@ -74,11 +74,11 @@ public final class Scopes {
         continue;
       }
       check.require(
-          role.includes(least),
+          role.includes(minimumRole),
           at,
-          "is '%s', which needs the %s role".formatted(scope, ApiRouter.label(least)));
+          "is '%s', which needs the %s role".formatted(scope, ApiRouter.label(minimumRole)));
       check.require(
-          maker.hasScope(scope), at, "is '%s', which you do not have yourself".formatted(scope));
+          creator.hasScope(scope), at, "is '%s', which you do not have yourself".formatted(scope));
       scopes.add(scope);
     }
     return scopes.stream().distinct().sorted().toList();

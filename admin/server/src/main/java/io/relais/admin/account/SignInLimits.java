@@ -42,13 +42,13 @@ public final class SignInLimits {
     String pair = account + '\n' + address;
     begin(pair, nowSeconds.getAsLong());
     try {
-      T right = check.get();
-      if (right == null) {
+      T result = check.get();
+      if (result == null) {
         failed(pair, nowSeconds.getAsLong());
       } else {
         succeeded(pair);
       }
-      return right;
+      return result;
     } finally {
       end(pair);
     }

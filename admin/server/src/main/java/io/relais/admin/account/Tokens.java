@@ -119,8 +119,8 @@ public final class Tokens {
 
   private @Nullable Caller ofSession(String token, Instant now) {
     String id = BearerTokens.hash(token);
-    StoredSession kept = sessions.get(id);
-    StoredSession session = kept == null ? unkept(id) : kept;
+    StoredSession stored = sessions.get(id);
+    StoredSession session = stored == null ? unkept(id) : stored;
     if (session == null || !now.isBefore(session.expiresAt())) {
       return null;
     }
@@ -137,9 +137,10 @@ public final class Tokens {
   }
 
   private @Nullable StoredSession unkept(String id) {
-    UnstoredSession here = unkept.get(id);
-    return here != null && here.passwordHash.equals(accounts.passwordHash(here.session.account()))
-        ? here.session
+    UnstoredSession unstored = unkept.get(id);
+    return unstored != null
+            && unstored.passwordHash.equals(accounts.passwordHash(unstored.session.account()))
+        ? unstored.session
         : null;
   }
 
@@ -150,13 +151,13 @@ public final class Tokens {
     }
     String id = token.substring(KEY_PREFIX.length(), end);
     StoredKey key = keys.get(id);
-    boolean holds =
+    boolean valid =
         key != null
             && (key.expiresAt() == null || now.isBefore(key.expiresAt()))
             && MessageDigest.isEqual(
                 key.hash().getBytes(StandardCharsets.US_ASCII),
                 BearerTokens.hash(token).getBytes(StandardCharsets.US_ASCII));
-    if (key == null || !holds) {
+    if (key == null || !valid) {
       return null;
     }
     uses.note(id, now);
@@ -193,7 +194,7 @@ public final class Tokens {
       unkept.remove(
           Collections.min(
                   unkept.entrySet(),
-                  Comparator.comparing(one -> one.getValue().session.expiresAt()))
+                  Comparator.comparing(entry -> entry.getValue().session.expiresAt()))
               .getKey());
     }
     unkept.put(id, session);
@@ -201,21 +202,21 @@ public final class Tokens {
 
   /// Removes expired sessions, and the oldest ones of this account if there are too many.
   private void makeRoom(String account, boolean isLong, Instant now) {
-    NavigableMap<Instant, String> own = new TreeMap<>();
+    NavigableMap<Instant, String> accountSessions = new TreeMap<>();
     for (String id : List.copyOf(sessions.ids())) {
       StoredSession session = sessions.get(id);
       if (session != null && !now.isBefore(session.expiresAt())) {
         sessions.drop(id);
       } else if (session != null && session.account().equals(account)) {
-        own.put(session.expiresAt(), id);
+        accountSessions.put(session.expiresAt(), id);
       }
     }
-    NavigableMap<Instant, String> longSessions = own.tailMap(now.plus(LIFE), false);
+    NavigableMap<Instant, String> longSessions = accountSessions.tailMap(now.plus(LIFE), false);
     while (isLong && longSessions.size() >= LONG_SESSIONS_MAX) {
       sessions.drop(longSessions.pollFirstEntry().getValue());
     }
-    while (own.size() >= BearerTokens.SESSIONS_MAX) {
-      sessions.drop(own.pollFirstEntry().getValue());
+    while (accountSessions.size() >= BearerTokens.SESSIONS_MAX) {
+      sessions.drop(accountSessions.pollFirstEntry().getValue());
     }
   }
 
@@ -245,8 +246,9 @@ public final class Tokens {
     unkept
         .entrySet()
         .removeIf(
-            one ->
-                one.getValue().session.account().equals(account) && !one.getKey().equals(keptId));
+            entry ->
+                entry.getValue().session.account().equals(account)
+                    && !entry.getKey().equals(keptId));
     for (String id : List.copyOf(sessions.ids())) {
       StoredSession session = sessions.get(id);
       if (session != null && session.account().equals(account) && !id.equals(keptId)) {
@@ -264,15 +266,15 @@ public final class Tokens {
       Role role,
       @Nullable Instant expiresAt,
       @Nullable List<String> scopes,
-      Caller by,
+      Caller creator,
       Instant now) {
     String id = HexFormat.of().formatHex(BearerTokens.randomBytes(KEY_ID_BYTES));
     String key = KEY_PREFIX + id + "_" + BearerTokens.random();
     var stored = new StoredKey(name, role, BearerTokens.hash(key), now, expiresAt, scopes);
-    creators.note(id, by);
+    creators.note(id, creator);
     keys.put(id, stored);
     // Its creator may have been revoked with the keys that were stored until then.
-    if (by.keyId() != null && key(by.keyId()) == null) {
+    if (creator.keyId() != null && key(creator.keyId()) == null) {
       dropKey(id);
       throw ApiException.unauthorized("Your API key has just been removed");
     }
@@ -314,7 +316,7 @@ public final class Tokens {
   /// The commands that store a key whose hash is given.
   ///
   /// @param key null: removes it
-  public List<Command> keyChange(String id, @Nullable StoredKey key, Caller by) {
-    return List.of(keys.change(id, key), creators.change(id, key == null ? null : by));
+  public List<Command> keyChange(String id, @Nullable StoredKey key, Caller creator) {
+    return List.of(keys.change(id, key), creators.change(id, key == null ? null : creator));
   }
 }

@@ -125,14 +125,14 @@ public final class DeclarationEndpoints {
           "body",
           "is larger than 4 MiB, which is about 25,000 users; use a database for more users");
     }
-    String wrong = "The body must be a JSON object with sections like users";
+    String errorMessage = "The body must be a JSON object with sections like users";
     try {
       if (Json.MAPPER.readTree(bytes) instanceof ObjectNode sections) {
         return sections;
       }
-      throw ApiException.badRequest(wrong);
+      throw ApiException.badRequest(errorMessage);
     } catch (JacksonException e) { // its message could quote a secret
-      throw ApiException.badRequest(wrong);
+      throw ApiException.badRequest(errorMessage);
     }
   }
 }

@@ -87,9 +87,9 @@ record DeclaredKeys(Tokens tokens, Scopes scopes, Clock clock) implements Declar
   }
 
   @Override
-  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+  public void plan(Map<String, JsonNode> desired, Set<String> removed, ChangeSet changes) {
     changes.each(
-        wanted,
+        desired,
         Entry.class,
         (id, given) -> put(id, checked(given, tokens.key(id), changes.caller()), changes));
     removed.forEach(id -> put(id, null, changes));

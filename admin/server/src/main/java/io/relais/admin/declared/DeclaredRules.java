@@ -30,7 +30,7 @@ record DeclaredRules(AccessRules rules) implements Declarable {
   }
 
   @Override
-  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+  public void plan(Map<String, JsonNode> desired, Set<String> removed, ChangeSet changes) {
     List<Rule> before = rules.inStore();
     if (!removed.isEmpty() && !before.isEmpty() && !rules.areConfigured()) {
       throw ApiException.invalid(
@@ -39,7 +39,7 @@ record DeclaredRules(AccessRules rules) implements Declarable {
               + " write access-rules: []");
     }
     changes.each(
-        wanted,
+        desired,
         Rule[].class,
         (name, given) -> {
           List<Rule> after =

@@ -55,15 +55,15 @@ record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) impl
   }
 
   @Override
-  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
-    if (wanted.values().stream().filter(one -> one.has("password")).count() > PASSWORDS_MAX) {
+  public void plan(Map<String, JsonNode> desired, Set<String> removed, ChangeSet changes) {
+    if (desired.values().stream().filter(user -> user.has("password")).count() > PASSWORDS_MAX) {
       throw ApiException.invalid(
           "",
           "has more than " + PASSWORDS_MAX + " passwords that are not hashed; use password-hash");
     }
     Set<String> inFile = users.namesInFile();
     changes.each(
-        wanted,
+        desired,
         Entry.class,
         (name, given) -> {
           check(name, given, inFile);

@@ -169,9 +169,9 @@ public final class AccessEndpoints {
     if (!accounts.create(username, role, password, now)) {
       throw ApiException.conflict("The account '" + username + "' already exists");
     }
-    var made = new Account(username, role, null, now);
-    audit.note(call, null, made);
-    return made;
+    var created = new Account(username, role, null, now);
+    audit.note(call, null, created);
+    return created;
   }
 
   private Accounts.Stored existing(String username) {
@@ -255,21 +255,21 @@ public final class AccessEndpoints {
 
   /// Revokes the keys of a removed creator, or names them in a header.
   private void settleKeysOf(String creator, boolean revokes, Call call) {
-    Set<String> left = tokens.keysOf(creator);
-    while (revokes && !left.isEmpty()) {
-      for (String id : left) {
+    Set<String> remaining = tokens.keysOf(creator);
+    while (revokes && !remaining.isEmpty()) {
+      for (String id : remaining) {
         Key before = key(id);
         tokens.dropKey(id);
         audit.note(call, before, null);
       }
-      left = tokens.keysOf(creator); // they may just be creating more
+      remaining = tokens.keysOf(creator); // they may just be creating more
     }
-    if (!left.isEmpty()) {
+    if (!remaining.isEmpty()) {
       call.exchange()
           .getResponseHeaders()
           .set(
               "Relais-Remaining-Keys",
-              String.join(", ", left.stream().limit(NAMED_KEYS_MAX).toList()));
+              String.join(", ", remaining.stream().limit(NAMED_KEYS_MAX).toList()));
     }
   }
 
@@ -288,20 +288,21 @@ public final class AccessEndpoints {
         end == null || given.expiresAt() != null && !given.expiresAt().isAfter(end),
         "expiresAt",
         "must not be later than %s, when your own key expires".formatted(end));
-    List<String> bounds = scopes.checked(given.scopes(), role, call.caller(), check);
+    List<String> keyScopes = scopes.checked(given.scopes(), role, call.caller(), check);
     check.throwIfAny();
-    Tokens.Made made = tokens.makeKey(name, role, given.expiresAt(), bounds, call.caller(), now);
-    audit.note(call, null, key(made.id()));
+    Tokens.Made created =
+        tokens.makeKey(name, role, given.expiresAt(), keyScopes, call.caller(), now);
+    audit.note(call, null, key(created.id()));
     return new Key(
-        made.id(),
+        created.id(),
         name,
         role,
-        made.key(),
+        created.key(),
         now,
         given.expiresAt(),
-        bounds,
+        keyScopes,
         null,
-        creator(made.id()));
+        creator(created.id()));
   }
 
   private void dropKey(Call call) {
@@ -319,9 +320,9 @@ public final class AccessEndpoints {
 
   private void setRules(Call call) {
     List<Rule> before = rules.list();
-    List<Rule> wanted = Arrays.asList(call.body(Rule[].class));
-    rules.set(wanted);
-    audit.note(call, before, wanted);
+    List<Rule> newRules = Arrays.asList(call.body(Rule[].class));
+    rules.set(newRules);
+    audit.note(call, before, newRules);
   }
 
   private List<Rule> copyRules(Call call) {
@@ -334,8 +335,8 @@ public final class AccessEndpoints {
   /// Finds out what new rules would change, without applying them.
   ///
   /// @throws Failure with the field that is wrong
-  private RulesTried tried(List<Rule> wanted, boolean withOffline) {
-    var next = new Rules(AccessRules.parse(wanted));
+  private RulesTried tried(List<Rule> proposedRules, boolean withOffline) {
+    var next = new Rules(AccessRules.parse(proposedRules));
     if (!oneTrial.tryAcquire()) {
       throw ApiException.unavailable("Other rules are being tested; try again");
     }

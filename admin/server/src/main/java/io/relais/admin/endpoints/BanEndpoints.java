@@ -64,9 +64,9 @@ public final class BanEndpoints {
     check.require(given.createdAt() == null, "createdAt", "must be left out; the node sets it");
     check.require(given.by() == null, "by", "must be left out; the node sets it");
     check.throwIfAny();
-    Ban made = bans.add(given, call.caller().name());
-    audit.note(call, null, made);
-    return made;
+    Ban created = bans.add(given, call.caller().name());
+    audit.note(call, null, created);
+    return created;
   }
 
   private void drop(Call call) {

@@ -47,7 +47,8 @@ public final class ClientEndpoints {
                   .thenComparing(client -> client.protocol() != null)));
 
   private static final ListOrder<Subscription> SUBSCRIPTIONS =
-      ListOrder.ascending(one -> one.clientId() + SEPARATOR + one.filter());
+      ListOrder.ascending(
+          subscription -> subscription.clientId() + SEPARATOR + subscription.filter());
 
   private enum Sort {
     MESSAGES,
@@ -117,7 +118,7 @@ public final class ClientEndpoints {
   }
 
   private Items<Client> clients(Call call) {
-    Predicate<String> wanted = call.holding("filter").and(ofNode(broker, call));
+    Predicate<String> idFilter = call.holding("filter").and(ofNode(broker, call));
     Boolean connected = call.query("connected") == null ? null : call.flag("connected");
     var check = new FieldCheck();
     AddressRange address = check.range("address", call.query("address"));
@@ -131,11 +132,11 @@ public final class ClientEndpoints {
           .throwIfAny();
       List<ClientState> found =
           BrokerAnswers.await(
-              broker.clients().busiest(query, wanted, sort == Sort.BYTES, call.limit()));
+              broker.clients().busiest(query, idFilter, sort == Sort.BYTES, call.limit()));
       return new Items<>(busiest(found.stream().map(this::told).toList(), sort, call), null);
     }
     Page<ClientState> page =
-        BrokerAnswers.await(broker.clients().page(query, wanted, call.cursor(), call.limit()));
+        BrokerAnswers.await(broker.clients().page(query, idFilter, call.cursor(), call.limit()));
     List<Client> items = page.items().stream().map(this::told).toList();
     return new Items<>(items, Call.cursor(page.next()));
   }
@@ -162,13 +163,13 @@ public final class ClientEndpoints {
   /// With `?node=`, this leaves out the clients of other nodes. Offline clients belong to all
   /// nodes.
   static Predicate<String> ofNode(Administration broker, Call call) {
-    String wanted = call.query("node");
-    if (wanted == null) {
+    String requestedNode = call.query("node");
+    if (requestedNode == null) {
       return id -> true;
     }
     return id -> {
       String node = broker.clients().nodeOf(id);
-      return node == null || node.equals(wanted);
+      return node == null || node.equals(requestedNode);
     };
   }
 
@@ -305,15 +306,15 @@ public final class ClientEndpoints {
   }
 
   private Subscription subscription(SubscriptionState state) {
-    StoredSubscription one = state.subscription();
+    StoredSubscription stored = state.subscription();
     return new Subscription(
         state.clientId(),
-        one.filter().text(),
-        one.qos(),
-        one.noLocal(),
-        one.retainAsPublished(),
-        one.retainHandling(),
-        one.id() == 0 ? null : one.id(),
+        stored.filter().text(),
+        stored.qos(),
+        stored.noLocal(),
+        stored.retainAsPublished(),
+        stored.retainHandling(),
+        stored.id() == 0 ? null : stored.id(),
         broker.clients().nodeOf(state.clientId()));
   }
 }

@@ -22,23 +22,22 @@ public final class ClusterAudience {
   private final NodeRpc.Question<String, Audience> connected;
   private final NodeRpc.Question<Typed, String[]> nearMisses;
 
-  public ClusterAudience(Administration broker, NodeRpc questions) {
+  public ClusterAudience(Administration broker, NodeRpc rpc) {
     this.broker = broker;
     this.connected =
-        questions.define(
+        rpc.define(
             "audience",
             String.class,
             Audience.class,
             topic -> Audience.onThisNode(broker, topic, id -> false));
-    this.nearMisses =
-        questions.define("near-misses", Typed.class, String[].class, this::nearMissesHere);
+    this.nearMisses = rpc.define("near-misses", Typed.class, String[].class, this::nearMissesHere);
   }
 
   /// Asks only nodes with subscribers. This node adds the stored sessions that they do not cover.
   Audience of(String topic) {
     NodeAnswers<Audience> others =
         connected.askEach(broker.subscriptions().otherNodes(topic), topic, NodeRpc.SHORT_TIMEOUT);
-    Audience own =
+    Audience local =
         Audience.onThisNode(
             broker,
             topic,
@@ -46,11 +45,11 @@ public final class ClusterAudience {
               String node = broker.clients().nodeOf(id);
               return node == null || !others.byNode().containsKey(node);
             });
-    List<Audience> all = others.with(broker.store().node(), own).answers();
+    List<Audience> all = others.with(broker.store().node(), local).answers();
     return new Audience(
-        all.stream().flatMap(one -> one.sessions().stream()).toList(),
+        all.stream().flatMap(audience -> audience.sessions().stream()).toList(),
         all.stream().mapToInt(Audience::sessionCount).sum(),
-        all.stream().flatMap(one -> one.groups().stream()).distinct().sorted().toList(),
+        all.stream().flatMap(audience -> audience.groups().stream()).distinct().sorted().toList(),
         others.missing());
   }
 
@@ -63,7 +62,7 @@ public final class ClusterAudience {
         .flatMap(Stream::of)
         .distinct()
         .limit(NearMisses.TOLD_MAX)
-        .map(one -> new Explanation.Step("match", "near-miss", one))
+        .map(detail -> new Explanation.Step("match", "near-miss", detail))
         .toList();
   }
 

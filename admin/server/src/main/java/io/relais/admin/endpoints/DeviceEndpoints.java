@@ -51,14 +51,13 @@ public final class DeviceEndpoints {
   private final NodeRpc.Question<Wanted, Known> facts;
   private final NodeRpc.Question<String, Boolean> forgetting;
 
-  public DeviceEndpoints(Administration broker, AuditLog audit, NodeRpc questions) {
+  public DeviceEndpoints(Administration broker, AuditLog audit, NodeRpc rpc) {
     this.broker = broker;
     this.audit = audit;
-    this.questions = questions;
-    this.ids = questions.define("device-ids", Search.class, Ids.class, this::ownIds);
-    this.facts = questions.define("devices", Wanted.class, Known.class, this::ownFacts);
-    this.forgetting =
-        questions.define("forget-device", String.class, Boolean.class, this::forgetOwn);
+    this.questions = rpc;
+    this.ids = rpc.define("device-ids", Search.class, Ids.class, this::ownIds);
+    this.facts = rpc.define("devices", Wanted.class, Known.class, this::ownFacts);
+    this.forgetting = rpc.define("forget-device", String.class, Boolean.class, this::forgetOwn);
   }
 
   public void addTo(Operations operations) {
@@ -89,26 +88,32 @@ public final class DeviceEndpoints {
     String text = Objects.requireNonNullElse(call.query("filter"), "").toLowerCase(Locale.ROOT);
     int limit = call.limit();
     // Most IDs with a takeover are no duplicates, so look at more of them.
-    int most = only == Only.DUPLICATE ? Call.LIMIT_MAX : limit;
-    var search = new Search(text, only, call.cursor(), most + 1);
-    NodeAnswers<Ids> named =
+    int maxIds = only == Only.DUPLICATE ? Call.LIMIT_MAX : limit;
+    var search = new Search(text, only, call.cursor(), maxIds + 1);
+    NodeAnswers<Ids> idResponses =
         ids.askOthers(search, NodeRpc.SHORT_TIMEOUT).with(questions.self(), ownIds(search));
     List<String> all =
-        named.answers().stream().flatMap(some -> some.ids.stream()).distinct().sorted().toList();
-    List<String> first = all.subList(0, Math.min(most, all.size()));
+        idResponses.answers().stream()
+            .flatMap(nodeIds -> nodeIds.ids.stream())
+            .distinct()
+            .sorted()
+            .toList();
+    List<String> first = all.subList(0, Math.min(maxIds, all.size()));
     NodeAnswers<Known> known = askAll(new Wanted(first, 1));
     List<Device> page =
         joined(first, known).stream()
-            .map(one -> told(one.withValues(1), state(one, known), call.caller(), null))
-            .filter(one -> matches(one, only))
+            .map(
+                deviceFacts ->
+                    told(deviceFacts.withValues(1), state(deviceFacts, known), call.caller(), null))
+            .filter(device -> matches(device, only))
             .limit(limit)
             .toList();
     String last =
         page.size() == limit
             ? page.getLast().clientId()
-            : all.size() > most ? first.getLast() : null;
+            : all.size() > maxIds ? first.getLast() : null;
     List<String> missing =
-        Stream.of(named.missing(), known.missing())
+        Stream.of(idResponses.missing(), known.missing())
             .filter(Objects::nonNull)
             .flatMap(List::stream)
             .distinct()
@@ -155,7 +160,7 @@ public final class DeviceEndpoints {
   // ---- the part of this node
 
   private Ids ownIds(Search search) {
-    Predicate<String> wanted =
+    Predicate<String> idFilter =
         id ->
             (search.after == null || id.compareTo(search.after) > 0)
                 && id.toLowerCase(Locale.ROOT).contains(search.text)
@@ -163,7 +168,7 @@ public final class DeviceEndpoints {
                 && (search.only != Only.OFFLINE || broker.clients().nodeOf(id) == null);
     var found = new TreeSet<String>();
     if (search.only != Only.REFUSED && search.only != Only.DUPLICATE) {
-      found.addAll(broker.clients().ids(wanted, search.after, search.most));
+      found.addAll(broker.clients().ids(idFilter, search.after, search.most));
     }
     long nowMillis = broker.store().logTimeMillis();
     for (DeviceFacts part : BrokerAnswers.await(broker.devices().remembered())) {
@@ -175,17 +180,17 @@ public final class DeviceEndpoints {
             case REFUSED -> part.refusedLogin() != null || part.refusedMessage() != null;
             case DUPLICATE -> part.recentTakeovers(nowMillis) > 0;
           };
-      if (mayMatch && wanted.test(part.clientId())) {
+      if (mayMatch && idFilter.test(part.clientId())) {
         found.add(part.clientId());
       }
     }
     return new Ids(found.stream().limit(search.most).toList());
   }
 
-  private Known ownFacts(Wanted wanted) {
+  private Known ownFacts(Wanted request) {
     return new Known(
-        BrokerAnswers.await(broker.devices().of(wanted.ids)).stream()
-            .map(one -> one.withValues(wanted.values))
+        BrokerAnswers.await(broker.devices().of(request.ids)).stream()
+            .map(deviceFacts -> deviceFacts.withValues(request.values))
             .toList());
   }
 
@@ -196,8 +201,10 @@ public final class DeviceEndpoints {
 
   // ---- the parts of all nodes
 
-  private NodeAnswers<Known> askAll(Wanted wanted) {
-    return facts.askOthers(wanted, NodeRpc.SHORT_TIMEOUT).with(questions.self(), ownFacts(wanted));
+  private NodeAnswers<Known> askAll(Wanted request) {
+    return facts
+        .askOthers(request, NodeRpc.SHORT_TIMEOUT)
+        .with(questions.self(), ownFacts(request));
   }
 
   /// Sorted by ID. After a restart, only its stored session is left of a device.
@@ -214,8 +221,8 @@ public final class DeviceEndpoints {
 
   private Device.State state(DeviceFacts of, NodeAnswers<Known> known) {
     String node = broker.clients().nodeOf(of.clientId());
-    boolean isOnSilentNode = node != null && !known.byNode().containsKey(node);
-    if (isOnSilentNode || of.visits().stream().anyMatch(visit -> visit.reason() == null)) {
+    boolean isOnUnreachableNode = node != null && !known.byNode().containsKey(node);
+    if (isOnUnreachableNode || of.visits().stream().anyMatch(visit -> visit.reason() == null)) {
       return Device.State.CONNECTED;
     }
     boolean wasAccepted =

@@ -53,14 +53,14 @@ public final class DropEndpoints {
   }
 
   private Items<Drop> drops(Call call) {
-    Predicate<io.relais.broker.count.Drop> wanted =
+    Predicate<io.relais.broker.count.Drop> dropFilter =
         reason(call.query("reason")).and(client(call.query("clientId"))).and(topic(call));
     String cursor = call.cursor();
     if (cursor != null && !cursor.matches("\\d+-\\d+-.+")) {
       throw ApiException.invalid("cursor", "is not a cursor from this endpoint");
     }
     return NEWEST_FIRST.page(
-        broker.history().drops().stream().filter(wanted).map(this::told), call);
+        broker.history().drops().stream().filter(dropFilter).map(this::told), call);
   }
 
   private static Predicate<io.relais.broker.count.Drop> reason(@Nullable String text) {

@@ -93,12 +93,15 @@ public final class EntryEndpoints {
   private List<ConfigurationEntry> named(String prefix) {
     return new TreeMap<>(configuration.maskedValues())
         .entrySet().stream()
-            .filter(one -> one.getKey().startsWith(prefix))
-            .filter(one -> node.running().setElsewhere(one.getKey()) == null)
-            .filter(one -> node.running().problemWithSetting(one.getKey(), one.getValue()) == null)
+            .filter(setting -> setting.getKey().startsWith(prefix))
+            .filter(setting -> node.running().setElsewhere(setting.getKey()) == null)
+            .filter(
+                setting ->
+                    node.running().problemWithSetting(setting.getKey(), setting.getValue()) == null)
             .map(
-                one ->
-                    new ConfigurationEntry(one.getKey().substring(prefix.length()), one.getValue()))
+                setting ->
+                    new ConfigurationEntry(
+                        setting.getKey().substring(prefix.length()), setting.getValue()))
             .toList();
   }
 
@@ -107,11 +110,11 @@ public final class EntryEndpoints {
   private JsonNode defaults(String section) {
     ArrayNode list = Json.MAPPER.createArrayNode();
     if (section.equals("listeners")) {
-      for (ListenerConfiguration one : node.configuration().listeners()) {
+      for (ListenerConfiguration listener : node.configuration().listeners()) {
         list.addObject()
-            .put("bind", one.bind())
-            .put("transport", Spelling.kebab(one.transport()))
-            .put("allow-local-anonymous", one.allowLocalAnonymous());
+            .put("bind", listener.bind())
+            .put("transport", Spelling.kebab(listener.transport()))
+            .put("allow-local-anonymous", listener.allowLocalAnonymous());
       }
     }
     return list;
@@ -151,7 +154,9 @@ public final class EntryEndpoints {
           () -> call.flag("dryRun") ? EntryTrial.VALID : new EntryTrial(node).run(entry));
     } catch (InvalidConfiguration e) {
       throw ApiException.invalid(
-          e.problems().stream().map(one -> new FieldError(section, one.message())).toList());
+          e.problems().stream()
+              .map(problem -> new FieldError(section, problem.message()))
+              .toList());
     }
   }
 }

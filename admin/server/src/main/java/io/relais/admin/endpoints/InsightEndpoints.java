@@ -50,14 +50,13 @@ public final class InsightEndpoints {
 
   private final NodeRpc.Question<Boolean, Boolean> forgetSlow;
 
-  public InsightEndpoints(
-      Administration broker, TopicWatch topics, AuditLog audit, NodeRpc questions) {
+  public InsightEndpoints(Administration broker, TopicWatch topics, AuditLog audit, NodeRpc rpc) {
     this.broker = broker;
     this.topics = topics;
     this.audit = audit;
 
     this.forgetSlow =
-        questions.define("forget-slow", Boolean.class, Boolean.class, unused -> forgetSlowHere());
+        rpc.define("forget-slow", Boolean.class, Boolean.class, unused -> forgetSlowHere());
   }
 
   public void addTo(Operations operations) {
@@ -145,7 +144,8 @@ public final class InsightEndpoints {
     Comparator<SlowSubscriber> order =
         by.equals(BY_GROWTH)
             ? Comparator.comparingDouble(SlowSubscriber::queueGrowthPerSecond)
-            : Comparator.comparingLong(one -> Objects.requireNonNullElse(one.latencyMillis(), 0L));
+            : Comparator.comparingLong(
+                subscriber -> Objects.requireNonNullElse(subscriber.latencyMillis(), 0L));
     return all.stream()
         .sorted(order.reversed().thenComparing(SlowSubscriber::clientId))
         .limit(Math.min(call.limit(), topMax()))
@@ -156,17 +156,17 @@ public final class InsightEndpoints {
     return broker.measurements().slowLimits().count();
   }
 
-  private SlowSubscriber slowSubscriber(io.relais.broker.view.SlowSubscriber one) {
+  private SlowSubscriber slowSubscriber(io.relais.broker.view.SlowSubscriber subscriber) {
     return new SlowSubscriber(
-        one.clientId(),
-        one.times() == 0 ? null : one.latencyMillis(),
-        one.topic(),
-        one.times(),
-        one.waitingMessages(),
-        one.inFlightMessages(),
-        one.growth(),
-        one.growthPerSecond(),
-        broker.store().calendar().toInstant(one.atMillis()),
+        subscriber.clientId(),
+        subscriber.times() == 0 ? null : subscriber.latencyMillis(),
+        subscriber.topic(),
+        subscriber.times(),
+        subscriber.waitingMessages(),
+        subscriber.inFlightMessages(),
+        subscriber.growth(),
+        subscriber.growthPerSecond(),
+        broker.store().calendar().toInstant(subscriber.atMillis()),
         broker.store().node());
   }
 
@@ -194,9 +194,9 @@ public final class InsightEndpoints {
         "filter",
         "has a subscription prefix; leave out the part before the actual filter");
     check.throwIfAny();
-    TopicMetrics made = topics.add(filter, call.caller().name());
+    TopicMetrics created = topics.add(filter, call.caller().name());
     audit.note(call, null, Map.of("filter", filter));
-    return made;
+    return created;
   }
 
   private void countNoMore(Call call) {
@@ -215,15 +215,18 @@ public final class InsightEndpoints {
     new FieldCheck()
         .none("topic", topic == null ? null : Topics.problemWithName(topic))
         .throwIfAny();
-    Predicate<String> holds = text == null ? filter -> true : filter -> filter.contains(text);
-    Predicate<String> takesIn =
+    Predicate<String> containsText =
+        text == null ? filter -> true : filter -> filter.contains(text);
+    Predicate<String> matchesTopic =
         topic == null ? filter -> true : filter -> Subscriptions.matches(filter, topic);
     Page<FilterState> page =
         BrokerAnswers.await(
-            broker.subscriptions().filters(holds.and(takesIn), call.cursor(), call.limit()));
+            broker
+                .subscriptions()
+                .filters(containsText.and(matchesTopic), call.cursor(), call.limit()));
     return new Items<>(
         page.items().stream()
-            .map(one -> new Topic(one.filter(), one.subscribers(), one.kept()))
+            .map(state -> new Topic(state.filter(), state.subscribers(), state.kept()))
             .toList(),
         Call.cursor(page.next()));
   }
@@ -242,19 +245,19 @@ public final class InsightEndpoints {
     return new Items<>(page.items().stream().map(this::told).toList(), Call.cursor(page.next()));
   }
 
-  private KeptSession told(io.relais.storage.KeptSession one) {
-    String node = broker.clients().nodeOf(one.clientId());
+  private KeptSession told(io.relais.storage.KeptSession session) {
+    String node = broker.clients().nodeOf(session.clientId());
     return new KeptSession(
-        one.clientId(),
+        session.clientId(),
         node != null,
-        one.expirySeconds() == Command.NEVER ? null : one.expirySeconds(),
-        one.endsAtMillis() <= 0 || one.endsAtMillis() == Long.MAX_VALUE
+        session.expirySeconds() == Command.NEVER ? null : session.expirySeconds(),
+        session.endsAtMillis() <= 0 || session.endsAtMillis() == Long.MAX_VALUE
             ? null
-            : broker.store().calendar().toInstant(one.endsAtMillis()),
-        one.subscriptions().size(),
-        one.queuedMessages(),
-        one.queuedBytes(),
-        one.hasWill(),
+            : broker.store().calendar().toInstant(session.endsAtMillis()),
+        session.subscriptions().size(),
+        session.queuedMessages(),
+        session.queuedBytes(),
+        session.hasWill(),
         node);
   }
 
@@ -262,20 +265,20 @@ public final class InsightEndpoints {
     return Pages.first(
         BrokerAnswers.await(broker.messages().delayed(call.cursor(0), call.limit() + 1)),
         call,
-        one -> Long.toString(one.id()),
+        delayed -> Long.toString(delayed.id()),
         this::told);
   }
 
-  private DelayedMessage told(io.relais.storage.DelayedMessage one) {
-    Payloads.EncodedPayload payload = Payloads.tell(one.message().payload());
+  private DelayedMessage told(io.relais.storage.DelayedMessage delayed) {
+    Payloads.EncodedPayload payload = Payloads.tell(delayed.message().payload());
     return new DelayedMessage(
-        Long.toString(one.id()),
-        one.message().topic(),
+        Long.toString(delayed.id()),
+        delayed.message().topic(),
         payload.payload(),
         payload.encoding(),
-        one.message().qos(),
-        one.message().retain(),
-        broker.store().calendar().toInstant(one.dueAtMillis()));
+        delayed.message().qos(),
+        delayed.message().retain(),
+        broker.store().calendar().toInstant(delayed.dueAtMillis()));
   }
 
   private void dropDelayed(Call call) {
@@ -300,7 +303,7 @@ public final class InsightEndpoints {
     List<InFlight> found =
         (all == null ? List.<InFlight>of() : all)
             .stream()
-                .filter(one -> one.sequence() > after)
+                .filter(message -> message.sequence() > after)
                 .limit(Math.min(limit + 1, IN_FLIGHT_MAX))
                 .toList();
     List<InFlight> page = found.subList(0, Math.min(limit, found.size()));
@@ -310,18 +313,18 @@ public final class InsightEndpoints {
                 .clients()
                 .queueEntries(clientId, page.stream().map(InFlight::sequence).toList()));
     return new Items<>(
-        page.stream().map(one -> told(one, entries.get(one.sequence()))).toList(),
+        page.stream().map(message -> told(message, entries.get(message.sequence()))).toList(),
         found.size() > limit ? Call.cursor(Long.toString(page.getLast().sequence())) : null);
   }
 
-  private static InFlightMessage told(InFlight one, @Nullable QueueEntry entry) {
+  private static InFlightMessage told(InFlight message, @Nullable QueueEntry entry) {
     return new InFlightMessage(
-        one.sequence(),
-        one.packetId(),
-        one.qos(),
-        one.released() ? "released" : "sent",
-        one.topic() != null || entry == null ? one.topic() : entry.message().topic(),
-        one.payloadBytes(),
-        one.stuck());
+        message.sequence(),
+        message.packetId(),
+        message.qos(),
+        message.released() ? "released" : "sent",
+        message.topic() != null || entry == null ? message.topic() : entry.message().topic(),
+        message.payloadBytes(),
+        message.stuck());
   }
 }

@@ -221,8 +221,8 @@ public final class MessageEndpoints {
     final AtomicLong bytes = new AtomicLong();
     final AtomicLong dropped = new AtomicLong();
 
-    Stream(EventStream.Slots places) {
-      this.places = places;
+    Stream(EventStream.Slots slots) {
+      this.places = slots;
     }
 
     private long bytesMax() {
@@ -251,17 +251,17 @@ public final class MessageEndpoints {
   private void subscribe(Call call) throws IOException, InterruptedException {
     String filter = call.query("filter");
     var check = new FieldCheck();
-    String wanted = check.present("filter", filter, "");
-    check.none("filter", filter == null ? null : Topics.problemWithFilter(wanted));
+    String topicFilter = check.present("filter", filter, "");
+    check.none("filter", filter == null ? null : Topics.problemWithFilter(topicFilter));
     check.throwIfAny();
     int qosMax = call.number("qos", 2, 0, 2);
     var stream = new Stream(places);
     try (var unused = places.take(call)) {
-      broker.messages().tap(wanted, stream);
+      broker.messages().tap(topicFilter, stream);
       BrokerAnswers.await(broker.messages().afterAllKnow());
-      send(call, wanted, qosMax, stream);
+      send(call, topicFilter, qosMax, stream);
     } finally {
-      broker.messages().untap(wanted, stream);
+      broker.messages().untap(topicFilter, stream);
     }
   }
 
@@ -332,10 +332,10 @@ public final class MessageEndpoints {
 
   private Items<Retained> retained(Call call) {
     String filter = call.query("filter") == null ? "#" : call.query("filter");
-    String wanted = String.valueOf(filter);
-    new FieldCheck().none("filter", Topics.problemWithFilter(wanted)).throwIfAny();
+    String topicFilter = String.valueOf(filter);
+    new FieldCheck().none("filter", Topics.problemWithFilter(topicFilter)).throwIfAny();
     RetainedPage page =
-        BrokerAnswers.await(broker.messages().retained(wanted, call.cursor(), call.limit()));
+        BrokerAnswers.await(broker.messages().retained(topicFilter, call.cursor(), call.limit()));
     List<Retained> items = new ArrayList<>();
     for (int i = 0; i < page.messages().size(); i++) {
       Message message = page.messages().get(i);
@@ -388,8 +388,8 @@ public final class MessageEndpoints {
       for (Message message : page.messages()) {
         dropped.add(dropRetained(message.topic()));
       }
-      for (CompletableFuture<?> one : dropped) {
-        var unused = BrokerAnswers.await(one);
+      for (CompletableFuture<?> removal : dropped) {
+        var unused = BrokerAnswers.await(removal);
         removed++;
       }
       after = page.next();

@@ -36,11 +36,10 @@ public final class MetricsEndpoints {
   private final NodeRpc.Question<Boolean, Overview> latest;
   private @Nullable Overview sum; // guarded by this
 
-  public MetricsEndpoints(MetricsSampler pulse, NodeRpc questions) {
-    this.pulse = pulse;
-    this.questions = questions;
-    this.latest =
-        questions.define("metrics", Boolean.class, Overview.class, unused -> pulse.latest());
+  public MetricsEndpoints(MetricsSampler sampler, NodeRpc rpc) {
+    this.pulse = sampler;
+    this.questions = rpc;
+    this.latest = rpc.define("metrics", Boolean.class, Overview.class, unused -> sampler.latest());
   }
 
   public void addTo(Operations operations) {
@@ -72,22 +71,22 @@ public final class MetricsEndpoints {
   }
 
   /// @param node null: the whole cluster
-  private Overview current(Overview own, @Nullable String node) {
+  private Overview current(Overview local, @Nullable String node) {
     if (node == null) {
-      return ofCluster(own);
+      return ofCluster(local);
     }
     try {
-      return node.equals(questions.self()) ? own : latest.ask(node, true);
+      return node.equals(questions.self()) ? local : latest.ask(node, true);
     } catch (IOException e) {
       throw ApiException.silent(node, e);
     }
   }
 
   /// Asks the other nodes once for each measurement, no matter how many callers there are.
-  private synchronized Overview ofCluster(Overview own) {
+  private synchronized Overview ofCluster(Overview local) {
     if (sum == null
-        || !sum.time().equals(own.time()) && own.uptimeSeconds() >= sum.uptimeSeconds()) {
-      sum = Sums.ofMetrics(own, latest.askOthers(true, NodeRpc.SHORT_TIMEOUT));
+        || !sum.time().equals(local.time()) && local.uptimeSeconds() >= sum.uptimeSeconds()) {
+      sum = Sums.ofMetrics(local, latest.askOthers(true, NodeRpc.SHORT_TIMEOUT));
     }
     return sum;
   }

@@ -72,8 +72,8 @@ public final class MqttRelayEndpoints {
           "The Origin header must name this dashboard; a proxy must forward the Host header");
     }
     OpenListener listener = find(call.query("listener"));
-    EventStream.Place place = slots.take(call);
-    try (place;
+    EventStream.Place slot = slots.take(call);
+    try (slot;
         var socket = new Socket()) {
       try {
         listener.connectRelay(

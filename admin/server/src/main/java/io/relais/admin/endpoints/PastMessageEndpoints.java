@@ -28,8 +28,8 @@ public final class PastMessageEndpoints {
   private final History history;
   private final NodeRpc questions;
 
-  public PastMessageEndpoints(History history, NodeRpc questions) {
-    this.questions = questions;
+  public PastMessageEndpoints(History history, NodeRpc rpc) {
+    this.questions = rpc;
     this.history = history;
   }
 

@@ -38,8 +38,8 @@ public final class PluginEndpoints {
   private List<Plugin> all() {
     Map<String, PluginGuard> guards = new TreeMap<>(node.plugins().guards());
     List<Plugin> all = new ArrayList<>();
-    for (InstalledPlugin one : node.plugins().plugins().all()) {
-      all.add(toApi(one, guards.remove(one.name())));
+    for (InstalledPlugin plugin : node.plugins().plugins().all()) {
+      all.add(toApi(plugin, guards.remove(plugin.name())));
     }
     guards.forEach(
         (name, guard) ->
@@ -80,9 +80,10 @@ public final class PluginEndpoints {
     Configuration now = node.configuration();
     return switch (kind) {
       case SINK ->
-          now.telemetry().sinks().values().stream().anyMatch(one -> one.type().equals(name));
+          now.telemetry().sinks().values().stream().anyMatch(sink -> sink.type().equals(name));
       case SOURCE ->
-          now.telemetry().sources().values().stream().anyMatch(one -> one.type().equals(name));
+          now.telemetry().sources().values().stream()
+              .anyMatch(source -> source.type().equals(name));
       case AUTHENTICATOR -> now.authentication().authenticators().containsKey(name);
       case AUTHORIZER -> now.authorization().authorizers().containsKey(name);
       case INTERCEPTOR -> now.interceptors().byName().containsKey(name);

@@ -59,17 +59,17 @@ public final class QueueEndpoints {
   private Items<NamedQueue> queues(Call call) {
     var all = new TreeMap<String, NamedQueue>();
     BrokerAnswers.await(broker.queues().list())
-        .forEach(one -> all.put(one.filter().text(), queue(one)));
+        .forEach(stored -> all.put(stored.filter().text(), queue(stored)));
     return Pages.of(all.navigableKeySet(), call, all::get);
   }
 
-  private NamedQueue queue(KeptQueue kept) {
-    SubscriptionFilter filter = kept.filter();
+  private NamedQueue queue(KeptQueue stored) {
+    SubscriptionFilter filter = stored.filter();
     return new NamedQueue(
         requireNonNull(filter.group()),
         filter.filter(),
-        kept.messages(),
-        kept.bytes(),
+        stored.messages(),
+        stored.bytes(),
         broker.queues().consumers(filter),
         broker.queues().isConfigured(filter));
   }
@@ -79,8 +79,8 @@ public final class QueueEndpoints {
     String filter = call.query("filter");
     List<KeptQueue> found =
         BrokerAnswers.await(broker.queues().list()).stream()
-            .filter(one -> name.equals(one.filter().group()))
-            .filter(one -> filter == null || filter.equals(one.filter().filter()))
+            .filter(candidate -> name.equals(candidate.filter().group()))
+            .filter(candidate -> filter == null || filter.equals(candidate.filter().filter()))
             .toList();
     if (found.isEmpty()) {
       throw ApiException.notFound(
@@ -113,8 +113,8 @@ public final class QueueEndpoints {
   }
 
   /// Each node has a copy of the stream, and its own consumers.
-  private static ReplayStream sum(ReplayStream one, ReplayStream other) {
-    ReplayStream newer = one.nextOffset() < other.nextOffset() ? other : one;
+  private static ReplayStream sum(ReplayStream left, ReplayStream right) {
+    ReplayStream newer = left.nextOffset() < right.nextOffset() ? right : left;
     return new ReplayStream(
         newer.name(),
         newer.filter(),
@@ -122,6 +122,6 @@ public final class QueueEndpoints {
         newer.bytes(),
         newer.firstOffset(),
         newer.nextOffset(),
-        one.consumers() + other.consumers());
+        left.consumers() + right.consumers());
   }
 }

@@ -31,7 +31,7 @@ public final class RewriteEndpoints {
   }
 
   private void set(Call call) {
-    List<RewriteRule> wanted = Arrays.asList(call.body(RewriteRule[].class));
-    audit.note(call, rewriting.set(wanted), wanted);
+    List<RewriteRule> newRules = Arrays.asList(call.body(RewriteRule[].class));
+    audit.note(call, rewriting.set(newRules), newRules);
   }
 }

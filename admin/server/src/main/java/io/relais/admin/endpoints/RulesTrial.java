@@ -142,9 +142,10 @@ final class RulesTrial {
     do {
       ids = broker.clients().ids(ids.isEmpty() ? null : ids.getLast(), IDS_AT_ONCE);
       for (int from = 0; from < ids.size(); from += CLIENTS_AT_ONCE) {
-        List<String> some = ids.subList(from, Math.min(ids.size(), from + CLIENTS_AT_ONCE));
-        for (ClientSubscriptions one : BrokerAnswers.await(broker.subscriptions().of(some))) {
-          if (!checkClient(one)) {
+        List<String> batch = ids.subList(from, Math.min(ids.size(), from + CLIENTS_AT_ONCE));
+        for (ClientSubscriptions clientSubscriptions :
+            BrokerAnswers.await(broker.subscriptions().of(batch))) {
+          if (!checkClient(clientSubscriptions)) {
             return;
           }
         }
@@ -175,20 +176,20 @@ final class RulesTrial {
     }
     Policy was = before.forClient(client);
     Policy will = after.forClient(client);
-    for (StoredSubscription one : found.subscriptions()) {
+    for (StoredSubscription subscription : found.subscriptions()) {
       truncated |= checkedSubscriptions == SUBSCRIPTIONS_MAX;
       if (checkedSubscriptions == SUBSCRIPTIONS_MAX || isFull(CHANGES_MAX)) {
         return false;
       }
       checkedSubscriptions++;
-      if (goesByTheRules(client) && mayDiffer(was, will, client, one)) {
+      if (goesByTheRules(client) && mayDiffer(was, will, client, subscription)) {
         note(
             "subscribe",
             client.clientId(),
             client.username(),
-            one.filter().text(),
-            subscribed(before, client, one),
-            subscribed(after, client, one));
+            subscription.filter().text(),
+            subscribed(before, client, subscription),
+            subscribed(after, client, subscription));
       }
     }
     return true;
@@ -199,20 +200,23 @@ final class RulesTrial {
     return Finding.of(decision.allowed() ? "allow" : "deny", decision.index());
   }
 
-  private static boolean mayDiffer(Policy was, Policy will, Client client, StoredSubscription one) {
-    String filter = one.filter().filter();
-    return maySubscribe(was, client, one) != maySubscribe(will, client, one)
+  private static boolean mayDiffer(
+      Policy was, Policy will, Client client, StoredSubscription subscription) {
+    String filter = subscription.filter().filter();
+    return maySubscribe(was, client, subscription) != maySubscribe(will, client, subscription)
         || was.checksDelivery(client, filter)
         || will.checksDelivery(client, filter);
   }
 
-  private static Verdict maySubscribe(Policy policy, Client client, StoredSubscription one) {
-    return policy.maySubscribe(client, one.filter().filter(), one.qos(), later -> {});
+  private static Verdict maySubscribe(
+      Policy policy, Client client, StoredSubscription subscription) {
+    return policy.maySubscribe(
+        client, subscription.filter().filter(), subscription.qos(), later -> {});
   }
 
-  private static Finding subscribed(Rules rules, Client client, StoredSubscription one) {
-    String filter = one.filter().filter();
-    Rules.Decision decision = rules.onSubscribe(client, filter, one.qos());
+  private static Finding subscribed(Rules rules, Client client, StoredSubscription subscription) {
+    String filter = subscription.filter().filter();
+    Rules.Decision decision = rules.onSubscribe(client, filter, subscription.qos());
     if (!decision.allowed()) {
       return Finding.of("deny", decision.index());
     }

@@ -153,9 +153,9 @@ public final class SessionEndpoints {
     PasswordChange change = call.body(PasswordChange.class);
     var check = new FieldCheck();
     String current = check.present("current", change.current(), "");
-    String wanted = check.password("new", change.wanted());
+    String newPassword = check.password("new", change.wanted());
     check.require(
-        wanted.isEmpty() || !wanted.equals(current),
+        newPassword.isEmpty() || !newPassword.equals(current),
         "new",
         "must differ from the current password");
     check.throwIfAny();
@@ -164,7 +164,7 @@ public final class SessionEndpoints {
         throw ApiException.invalid("current", "is wrong");
       }
       check.require(
-          accounts.create(caller.name(), Role.ADMINISTRATOR, wanted, Instant.now()),
+          accounts.create(caller.name(), Role.ADMINISTRATOR, newPassword, Instant.now()),
           "new",
           "somebody else changed the password at the same time");
       check.throwIfAny();
@@ -177,7 +177,7 @@ public final class SessionEndpoints {
       if (account == null) {
         throw ApiException.invalid("current", "is wrong");
       }
-      accounts.change(caller.name(), account, account.role(), wanted);
+      accounts.change(caller.name(), account, account.role(), newPassword);
     }
     tokens.settle(caller.tokenId(), caller.name(), Instant.now());
     tokens.closeOthers(caller.name(), caller.tokenId());

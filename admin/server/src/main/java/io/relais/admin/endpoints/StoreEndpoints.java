@@ -78,15 +78,15 @@ public final class StoreEndpoints {
     }
 
     private OutputStream out() throws IOException {
-      OutputStream there = out;
-      if (there == null) {
+      OutputStream body = out;
+      if (body == null) {
         exchange.getResponseHeaders().set("Content-Type", "application/zip");
         exchange.getResponseHeaders().set("Cache-Control", "no-store");
         exchange.sendResponseHeaders(200, 0);
-        there = exchange.getResponseBody();
-        out = there;
+        body = exchange.getResponseBody();
+        out = body;
       }
-      return there;
+      return body;
     }
 
     @Override

@@ -36,11 +36,11 @@ public final class TimelineEndpoints {
   private final EventStream.Slots places =
       new EventStream.Slots(20, "timelines are already being followed");
 
-  public TimelineEndpoints(History history, NodeRpc questions, RemoteWatches watches) {
+  public TimelineEndpoints(History history, NodeRpc rpc, RemoteWatches watches) {
     this.history = history;
-    this.questions = questions;
+    this.questions = rpc;
     this.elsewhere =
-        questions.define(
+        rpc.define(
             "timeline", RemoteWatches.Fetch.class, RemoteWatches.Batch.class, watches::fetch);
   }
 

@@ -40,10 +40,10 @@ public final class TraceEndpoints {
   private final NodeRpc questions;
   private final AuditLog audit;
 
-  public TraceEndpoints(Traces traces, AuditLog audit, NodeRpc questions) {
+  public TraceEndpoints(Traces traces, AuditLog audit, NodeRpc rpc) {
     this.traces = traces;
-    this.whole = new ClusterTraces(traces, questions);
-    this.questions = questions;
+    this.whole = new ClusterTraces(traces, rpc);
+    this.questions = rpc;
     this.audit = audit;
   }
 
@@ -93,38 +93,38 @@ public final class TraceEndpoints {
   }
 
   private Trace start(Call call) throws IOException {
-    TraceRequest asked = call.body(TraceRequest.class);
+    TraceRequest request = call.body(TraceRequest.class);
     var check = new FieldCheck();
-    String name = check.present("name", asked.name(), "x");
+    String name = check.present("name", request.name(), "x");
     check.require(
         NAME.matcher(name).matches(),
         "name",
         "can have up to 64 letters, digits, '.', '_' and '-', and must not begin with '.'");
     long subjects =
-        Stream.of(asked.clientId(), asked.username(), asked.address(), asked.topic())
+        Stream.of(request.clientId(), request.username(), request.address(), request.topic())
             .filter(Objects::nonNull)
             .count();
     check.require(
         subjects == 1,
         "clientId",
         "is wrong: set exactly one of clientId, username, address and topic");
-    if (asked.clientId() != null) {
-      check.name("clientId", asked.clientId());
+    if (request.clientId() != null) {
+      check.name("clientId", request.clientId());
     }
-    if (asked.username() != null) {
-      check.name("username", asked.username());
+    if (request.username() != null) {
+      check.name("username", request.username());
     }
-    var unused = check.range("address", asked.address());
-    check.none("topic", asked.topic() == null ? null : Topics.problemWithFilter(asked.topic()));
-    int seconds = asked.seconds() == null ? SECONDS : asked.seconds();
+    var unused = check.range("address", request.address());
+    check.none("topic", request.topic() == null ? null : Topics.problemWithFilter(request.topic()));
+    int seconds = request.seconds() == null ? SECONDS : request.seconds();
     check.require(seconds >= 1 && seconds <= SECONDS_MAX, "seconds", "must be 1 to " + SECONDS_MAX);
-    long most = traces.bytesMax();
-    long bytes = asked.maxBytes() == null ? Math.min(BYTES, most) : asked.maxBytes();
+    long bytesMax = traces.bytesMax();
+    long bytes = request.maxBytes() == null ? Math.min(BYTES, bytesMax) : request.maxBytes();
     check.require(
-        bytes >= BYTES_MIN && bytes <= most,
+        bytes >= BYTES_MIN && bytes <= bytesMax,
         "maxBytes",
-        "must be %d to %d".formatted(BYTES_MIN, most));
-    int payloads = asked.payloadBytes() == null ? 0 : asked.payloadBytes();
+        "must be %d to %d".formatted(BYTES_MIN, bytesMax));
+    int payloads = request.payloadBytes() == null ? 0 : request.payloadBytes();
     check.require(
         payloads >= 0 && payloads <= TimelineEndpoints.PAYLOAD_BYTES_MAX,
         "payloadBytes",
@@ -134,10 +134,10 @@ public final class TraceEndpoints {
     var trace =
         new Trace(
             name,
-            asked.clientId(),
-            asked.username(),
-            asked.address(),
-            asked.topic(),
+            request.clientId(),
+            request.username(),
+            request.address(),
+            request.topic(),
             seconds,
             bytes,
             payloads,
@@ -180,7 +180,7 @@ public final class TraceEndpoints {
     String name = call.path("name");
     String chosen = questions.chosen(call);
     List<String> nodes =
-        whole.nodesOf(name).stream().filter(one -> chosen == null || chosen.equals(one)).toList();
+        whole.nodesOf(name).stream().filter(node -> chosen == null || chosen.equals(node)).toList();
     if (nodes.isEmpty()) {
       throw notFound(call);
     }

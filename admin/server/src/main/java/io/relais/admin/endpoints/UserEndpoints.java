@@ -202,9 +202,9 @@ public final class UserEndpoints {
       throw ApiException.conflict("The user '" + username + "' already exists");
     }
     call.noteEdited(List.of(username));
-    User made = user(username);
-    audit.note(call, null, made);
-    return made;
+    User created = user(username);
+    audit.note(call, null, created);
+    return created;
   }
 
   private void changeUser(Call call) {
@@ -304,7 +304,7 @@ public final class UserEndpoints {
     boolean replace = call.flag("replace");
     boolean dryRun = call.flag("dryRun");
     List<UserFile.Line> lines = UserFile.read(call.bytes(), format);
-    long toHash = lines.stream().filter(one -> one.user().password() != null).count();
+    long toHash = lines.stream().filter(line -> line.user().password() != null).count();
     if (toHash > HASHED_MAX) {
       throw ApiException.invalid(
           "body",
@@ -342,20 +342,21 @@ public final class UserEndpoints {
         "has %d names, but needs 1 to %d".formatted(names.size(), UserFile.USERS_MAX));
     List<String> groups = groups(given.groups(), check);
     check.throwIfAny();
-    List<GeneratedUser> made = new ArrayList<>();
+    List<GeneratedUser> generated = new ArrayList<>();
     List<UserFile.Line> lines = new ArrayList<>();
     for (String name : names) {
       GeneratedPassword next = GeneratedPassword.next();
-      made.add(new GeneratedUser(name, next.password()));
+      generated.add(new GeneratedUser(name, next.password()));
       lines.add(
-          new UserFile.Line(made.size(), new ImportedUser(name, null, next.hash(), groups), null));
+          new UserFile.Line(
+              generated.size(), new ImportedUser(name, null, next.hash(), groups), null));
     }
     boolean replace = Boolean.TRUE.equals(given.replace());
     List<Refusal> refusals =
         audited(call, take(call, lines, users.namesInFile(), replace, false, false), false)
             .refusals();
-    refusals.reversed().forEach(one -> made.remove(one.line() - 1));
-    return new GeneratedUsers(made, refusals);
+    refusals.reversed().forEach(refusal -> generated.remove(refusal.line() - 1));
+    return new GeneratedUsers(generated, refusals);
   }
 
   private UsersImported audited(Call call, Report report, boolean dryRun) {
@@ -375,17 +376,17 @@ public final class UserEndpoints {
     return report.told(dryRun);
   }
 
-  private static UserFile.Format format(@Nullable String asked) {
+  private static UserFile.Format format(@Nullable String requested) {
     for (UserFile.Format format : UserFile.Format.values()) {
-      if (format.label().equals(asked)) {
+      if (format.label().equals(requested)) {
         return format;
       }
     }
     throw ApiException.invalid(
         "format",
-        asked == null
+        requested == null
             ? "is missing; use csv, json or mosquitto"
-            : "is '" + asked + "', but must be csv, json or mosquitto");
+            : "is '" + requested + "', but must be csv, json or mosquitto");
   }
 
   /// A user that was sent to the state.
@@ -434,15 +435,15 @@ public final class UserEndpoints {
         sent.add(new Sent(line, username, isNew, submit(username, user, isNew, scram)));
       }
     }
-    for (Sent one : sent) {
+    for (Sent submission : sent) {
       try {
-        if (BrokerAnswers.found(one.answer) == one.isNew) {
-          report.refuse(one.line, "was changed by somebody else at the same time");
+        if (BrokerAnswers.found(submission.answer) == submission.isNew) {
+          report.refuse(submission.line, "was changed by somebody else at the same time");
         } else {
-          (one.isNew ? report.added : report.replaced).add(one.username);
+          (submission.isNew ? report.added : report.replaced).add(submission.username);
         }
       } catch (ApiException e) { // of the store; lines before this one were stored, so report them
-        report.refuse(one.line, "could not be stored: " + e.getMessage());
+        report.refuse(submission.line, "could not be stored: " + e.getMessage());
       }
     }
     return report;

@@ -116,17 +116,17 @@ final class UserFile {
           "body", "is not an array like [{\"username\": ..., \"password\": ...}, ...]");
     }
     int number = 0;
-    for (JsonNode one : all) {
+    for (JsonNode element : all) {
       number++;
       try {
         ImportedUser user =
-            one.isObject() ? Json.MAPPER.treeToValue(one, ImportedUser.class) : null;
+            element.isObject() ? Json.MAPPER.treeToValue(element, ImportedUser.class) : null;
         add(
             user == null
                 ? Line.wrong(number, null, "is not an object")
                 : new Line(number, user, null));
       } catch (JacksonException e) { // its message quotes the text
-        JsonNode name = one.get("username");
+        JsonNode name = element.get("username");
         add(
             Line.wrong(
                 number,

@@ -26,18 +26,18 @@ public record MachineMeters(Node node, @Nullable ServerTls https) {
           "Size of the disk that holds the data directory",
           data.toFile().getTotalSpace());
     }
-    for (Listener one : node.describeListeners()) {
-      if (one.certificate() != null) {
-        expiry(meters, "listener " + one.name(), one.certificate().expiresAt());
+    for (Listener listener : node.describeListeners()) {
+      if (listener.certificate() != null) {
+        expiry(meters, "listener " + listener.name(), listener.certificate().expiresAt());
       }
     }
     if (https != null) {
       expiry(meters, "admin", https.certificate().getNotAfter().toInstant());
     }
     ClusterControl cluster = node.broker().administration().store().control();
-    X509Certificate own = cluster == null ? null : cluster.certificate();
-    if (own != null) {
-      expiry(meters, "cluster", own.getNotAfter().toInstant());
+    X509Certificate clusterCertificate = cluster == null ? null : cluster.certificate();
+    if (clusterCertificate != null) {
+      expiry(meters, "cluster", clusterCertificate.getNotAfter().toInstant());
     }
   }
 

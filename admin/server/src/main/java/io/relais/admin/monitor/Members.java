@@ -118,13 +118,17 @@ public final class Members implements MetricsSampler.Watcher {
     if (cluster == null) {
       return List.of(node(self, "single", address.get(), own(), 0));
     }
-    Map<String, @Nullable NodeReport> told = ask(self, cluster);
+    Map<String, @Nullable NodeReport> reports = ask(self, cluster);
     long newest =
-        told.values().stream().mapToLong(one -> one == null ? 0 : one.committed).max().orElse(0);
+        reports.values().stream()
+            .mapToLong(report -> report == null ? 0 : report.committed)
+            .max()
+            .orElse(0);
     List<Node> nodes = new ArrayList<>();
-    told.forEach(
-        (name, one) ->
-            nodes.add(node(name, role(name, cluster), cluster.addresses().get(name), one, newest)));
+    reports.forEach(
+        (name, report) ->
+            nodes.add(
+                node(name, role(name, cluster), cluster.addresses().get(name), report, newest)));
     return nodes;
   }
 
@@ -132,17 +136,17 @@ public final class Members implements MetricsSampler.Watcher {
   private Map<String, @Nullable NodeReport> ask(String self, ClusterView cluster) {
     var names = new TreeSet<>(cluster.addresses().keySet());
     names.addAll(cluster.members());
-    Map<String, CompletableFuture<@Nullable NodeReport>> asked = new LinkedHashMap<>();
+    Map<String, CompletableFuture<@Nullable NodeReport>> pending = new LinkedHashMap<>();
     try (ExecutorService threads = Threads.onePerTask()) {
       for (String name : names) {
-        asked.put(
+        pending.put(
             name,
             CompletableFuture.supplyAsync(() -> name.equals(self) ? own() : about(name), threads));
       }
     }
-    Map<String, @Nullable NodeReport> told = new LinkedHashMap<>();
-    asked.forEach((name, answer) -> told.put(name, answer.join()));
-    return told;
+    Map<String, @Nullable NodeReport> reports = new LinkedHashMap<>();
+    pending.forEach((name, answer) -> reports.put(name, answer.join()));
+    return reports;
   }
 
   /// @return null if the node does not answer
@@ -163,37 +167,41 @@ public final class Members implements MetricsSampler.Watcher {
         : cluster.members().contains(name) ? "follower" : "learner";
   }
 
-  /// @param told null: the node does not answer
+  /// @param report null: the node does not answer
   /// @param newest the highest `committed` of all nodes
   private Node node(
-      String name, String role, @Nullable String address, @Nullable NodeReport told, long newest) {
-    if (told == null || told == NodeReport.STARTING) {
-      String state = told == null ? "gone" : told.state;
+      String name,
+      String role,
+      @Nullable String address,
+      @Nullable NodeReport report,
+      long newest) {
+    if (report == null || report == NodeReport.STARTING) {
+      String state = report == null ? "gone" : report.state;
       return new Node(
           name, null, state, role, address, 0, 0, null, null, null, null, null, null, null);
     }
-    Map<String, Double> gauges = told.metrics == null ? Map.of() : told.metrics.gauges();
-    Map<String, Double> rates = told.metrics == null ? Map.of() : told.metrics.rates();
+    Map<String, Double> gauges = report.metrics == null ? Map.of() : report.metrics.gauges();
+    Map<String, Double> rates = report.metrics == null ? Map.of() : report.metrics.rates();
     ClusterControl control = broker.store().control();
     return new Node(
         name,
-        told.version,
-        told.state,
+        report.version,
+        report.state,
         role,
         address,
-        told.connections,
-        told.uptimeSeconds,
-        Math.max(0, newest - told.applied),
+        report.connections,
+        report.uptimeSeconds,
+        Math.max(0, newest - report.applied),
         whole(gauges.get("leaderChanges")),
         gauges.get("replicationMillisP99"),
         rates.get("messagesReceived"),
         rates.get("messagesSent"),
         gauges.get("cpuPercent"),
-        told.log,
+        report.log,
         whole(gauges.get("heapUsedBytes")),
         whole(gauges.get("heapMaxBytes")),
-        told.disk == null ? null : told.disk.freeBytes,
-        told.disk == null ? null : told.disk.totalBytes,
+        report.disk == null ? null : report.disk.freeBytes,
+        report.disk == null ? null : report.disk.totalBytes,
         control != null && control.isUpgradePending());
   }
 

@@ -117,8 +117,12 @@ public final class Metrics {
     FunctionCounter.builder(
             "relais.cpu.seconds",
             ProcessHandle.current(),
-            own ->
-                own.info().totalCpuDuration().map(time -> time.toNanos() / 1e9).orElse(Double.NaN))
+            process ->
+                process
+                    .info()
+                    .totalCpuDuration()
+                    .map(time -> time.toNanos() / 1e9)
+                    .orElse(Double.NaN))
         .description("CPU time of the process")
         .register(registry);
     gauge(
@@ -225,7 +229,7 @@ public final class Metrics {
   /// Micrometer has no histogram for counts that somebody else keeps.
   private String ackHistogram() {
     long[] counts = new long[TimeCounts.COUNTS];
-    ackTimes.forEach(one -> one.addTo(counts));
+    ackTimes.forEach(times -> times.addTo(counts));
     var text =
         new StringBuilder(
             """
@@ -247,6 +251,6 @@ public final class Metrics {
      """
             .formatted(
                 Arrays.stream(counts).sum(),
-                ackTimes.stream().mapToDouble(one -> one.sumNanos() / 1e9).sum());
+                ackTimes.stream().mapToDouble(times -> times.sumNanos() / 1e9).sum());
   }
 }

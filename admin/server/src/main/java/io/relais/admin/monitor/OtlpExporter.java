@@ -99,11 +99,13 @@ public final class OtlpExporter implements AutoCloseable {
   }
 
   /// Logs one line when sending starts to fail, and one when it works again.
-  private void tell(@Nullable String why) {
-    boolean works = why == null;
+  private void tell(@Nullable String problem) {
+    boolean works = problem == null;
     if (!works && !failing) {
       LOG.warn(
-          "Cannot send metrics to {} (metrics.otlp): {}", WebService.shown(settings.url()), why);
+          "Cannot send metrics to {} (metrics.otlp): {}",
+          WebService.shown(settings.url()),
+          problem);
     } else if (works && failing) {
       LOG.info("Sending metrics to {} works again", WebService.shown(settings.url()));
     }

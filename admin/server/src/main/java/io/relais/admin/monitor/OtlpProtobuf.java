@@ -43,8 +43,8 @@ final class OtlpProtobuf {
     var out = new ByteArrayOutputStream();
     fields.forEachEntry(
         (field, value) -> {
-          for (JsonNode one : value.isArray() ? value : List.of(value)) {
-            write(number(name, field) << 3, field, one, out);
+          for (JsonNode element : value.isArray() ? value : List.of(value)) {
+            write(number(name, field) << 3, field, element, out);
           }
         });
     return out.toByteArray();

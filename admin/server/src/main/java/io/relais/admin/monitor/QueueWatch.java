@@ -66,7 +66,7 @@ public final class QueueWatch implements MetricsSampler.Watcher {
             .join();
     List<KeptState.Depth> shown =
         found.orElse(List.of()).stream()
-            .filter(one -> one.filter().text().length() <= LABEL_MAX)
+            .filter(depth -> depth.filter().text().length() <= LABEL_MAX)
             .limit(QUEUES_MAX)
             .toList();
     meters.gauge(
@@ -74,8 +74,8 @@ public final class QueueWatch implements MetricsSampler.Watcher {
         "1 while per-queue series are missing, because there are more than 1000 queues or the store is"
             + " not responding",
         found.equals(Optional.of(shown)) ? 0 : 1);
-    for (KeptState.Depth one : shown) {
-      SubscriptionFilter filter = one.filter();
+    for (KeptState.Depth depth : shown) {
+      SubscriptionFilter filter = depth.filter();
       String[] tags = {
         "queue",
         requireNonNull(filter.group()),
@@ -87,9 +87,9 @@ public final class QueueWatch implements MetricsSampler.Watcher {
       meters.gauge(
           "queue.messages",
           "Messages in a queue that no consumer has received yet, on all nodes",
-          one.messages(),
+          depth.messages(),
           tags);
-      meters.gauge("queue.bytes", "Size of the messages in a queue", one.bytes(), tags);
+      meters.gauge("queue.bytes", "Size of the messages in a queue", depth.bytes(), tags);
       meters.gauge(
           "queue.consumers",
           "Consumers of a queue, on all nodes",
@@ -98,7 +98,7 @@ public final class QueueWatch implements MetricsSampler.Watcher {
       meters.gauge(
           "queue.oldest.age.seconds",
           "How long the oldest message in a queue has waited, capped at this node's uptime",
-          ages.age(one.id(), seconds()),
+          ages.age(depth.id(), seconds()),
           tags);
     }
   }

@@ -26,47 +26,49 @@ import tools.jackson.databind.node.ArrayNode;
 public final class Sums {
   private Sums() {}
 
-  public static AuthenticationSource of(AuthenticationSource one, AuthenticationSource other) {
+  public static AuthenticationSource of(AuthenticationSource first, AuthenticationSource other) {
     return new AuthenticationSource(
-        one.name(),
-        one.configured() || other.configured(),
-        one.accepted() + other.accepted(),
-        one.refused() + other.refused());
+        first.name(),
+        first.configured() || other.configured(),
+        first.accepted() + other.accepted(),
+        first.refused() + other.refused());
   }
 
-  public static DropReason of(DropReason one, DropReason other) {
+  public static DropReason of(DropReason first, DropReason other) {
     return new DropReason(
-        one.reason(), one.count() + other.count(), one.recorded() + other.recorded());
+        first.reason(), first.count() + other.count(), first.recorded() + other.recorded());
   }
 
   /// Every node knows all stored sessions, so they count once.
-  public static Topic of(Topic one, Topic other) {
-    int kept = Math.max(one.kept(), other.kept());
-    int transients = one.subscribers() - one.kept() + other.subscribers() - other.kept();
-    return new Topic(one.filter(), kept + transients, kept);
+  public static Topic of(Topic first, Topic other) {
+    int stored = Math.max(first.kept(), other.kept());
+    int transients = first.subscribers() - first.kept() + other.subscribers() - other.kept();
+    return new Topic(first.filter(), stored + transients, stored);
   }
 
-  public static TopicMetrics of(TopicMetrics one, TopicMetrics other) {
+  public static TopicMetrics of(TopicMetrics first, TopicMetrics other) {
     return new TopicMetrics(
-        one.filter(),
-        one.createdAt(),
-        one.by(),
-        one.messagesIn() + other.messagesIn(),
-        one.messagesOut() + other.messagesOut(),
-        one.messagesDropped() + other.messagesDropped(),
-        byQos(one.in(), other.in()),
-        byQos(one.out(), other.out()),
-        one.bytesIn() + other.bytesIn(),
-        one.bytesOut() + other.bytesOut(),
-        one.messagesInPerSecond() + other.messagesInPerSecond(),
-        one.messagesOutPerSecond() + other.messagesOutPerSecond(),
-        one.messagesDroppedPerSecond() + other.messagesDroppedPerSecond(),
-        one.bytesInPerSecond() + other.bytesInPerSecond(),
-        one.bytesOutPerSecond() + other.bytesOutPerSecond());
+        first.filter(),
+        first.createdAt(),
+        first.by(),
+        first.messagesIn() + other.messagesIn(),
+        first.messagesOut() + other.messagesOut(),
+        first.messagesDropped() + other.messagesDropped(),
+        byQos(first.in(), other.in()),
+        byQos(first.out(), other.out()),
+        first.bytesIn() + other.bytesIn(),
+        first.bytesOut() + other.bytesOut(),
+        first.messagesInPerSecond() + other.messagesInPerSecond(),
+        first.messagesOutPerSecond() + other.messagesOutPerSecond(),
+        first.messagesDroppedPerSecond() + other.messagesDroppedPerSecond(),
+        first.bytesInPerSecond() + other.bytesInPerSecond(),
+        first.bytesOutPerSecond() + other.bytesOutPerSecond());
   }
 
-  private static List<Long> byQos(List<Long> one, List<Long> other) {
-    return IntStream.range(0, one.size()).mapToObj(qos -> one.get(qos) + other.get(qos)).toList();
+  private static List<Long> byQos(List<Long> first, List<Long> other) {
+    return IntStream.range(0, first.size())
+        .mapToObj(qos -> first.get(qos) + other.get(qos))
+        .toList();
   }
 
   public static RulesTried ofTrials(NodeAnswers<RulesTried> parts) {
@@ -85,17 +87,23 @@ public final class Sums {
 
   // ---- metrics
 
-  public static Overview ofMetrics(Overview own, NodeAnswers<Overview> others) {
-    var counters = new LinkedHashMap<>(own.counters());
-    var gauges = new LinkedHashMap<>(own.gauges());
-    var rates = new LinkedHashMap<>(own.rates());
+  public static Overview ofMetrics(Overview local, NodeAnswers<Overview> others) {
+    var counters = new LinkedHashMap<>(local.counters());
+    var gauges = new LinkedHashMap<>(local.gauges());
+    var rates = new LinkedHashMap<>(local.rates());
     for (Overview other : others.answers()) {
       other.counters().forEach((name, count) -> counters.merge(name, count, Long::sum));
       other.rates().forEach((name, rate) -> rates.merge(name, rate, Double::sum));
       other.gauges().forEach((name, value) -> gauges.merge(name, value, Measures.ofCluster(name)));
     }
     return new Overview(
-        own.time(), own.node(), own.uptimeSeconds(), counters, gauges, rates, others.missing());
+        local.time(),
+        local.node(),
+        local.uptimeSeconds(),
+        counters,
+        gauges,
+        rates,
+        others.missing());
   }
 
   public static History ofHistories(NodeAnswers<History> parts) {
@@ -104,7 +112,7 @@ public final class Sums {
     for (History.Series series : parts.answers().getFirst().series()) {
       int index = sums.size(); // all nodes have answered the same query
       List<NavigableMap<Long, Double>> all =
-          parts.answers().stream().map(one -> points(one.series().get(index))).toList();
+          parts.answers().stream().map(history -> points(history.series().get(index))).toList();
       sums.add(ofSeries(series.name(), all, TimeUnit.SECONDS.toMillis(stepSeconds)));
     }
     return new History(stepSeconds, sums, parts.missing());

@@ -54,7 +54,7 @@ public final class TopicWatch implements MetricsSampler.Watcher {
       CounterSample newest = looks.getFirst();
       CounterSample oldest = looks.getLast();
       double seconds = (newest.nanos - oldest.nanos) / 1e9;
-      TopicMeter.Counts since = newest.counts;
+      TopicMeter.Counts latest = newest.counts;
       TopicMeter.Counts before = oldest.counts;
       return new TopicMetrics(
           stored.filter,
@@ -67,15 +67,15 @@ public final class TopicWatch implements MetricsSampler.Watcher {
           LongStream.of(now.out()).boxed().toList(),
           now.bytesIn(),
           now.bytesOut(),
-          rate(since.messagesIn() - before.messagesIn(), seconds),
-          rate(since.messagesOut() - before.messagesOut(), seconds),
-          rate(since.dropped() - before.dropped(), seconds),
-          rate(since.bytesIn() - before.bytesIn(), seconds),
-          rate(since.bytesOut() - before.bytesOut(), seconds));
+          rate(latest.messagesIn() - before.messagesIn(), seconds),
+          rate(latest.messagesOut() - before.messagesOut(), seconds),
+          rate(latest.dropped() - before.dropped(), seconds),
+          rate(latest.bytesIn() - before.bytesIn(), seconds),
+          rate(latest.bytesOut() - before.bytesOut(), seconds));
     }
 
-    private static double rate(long grown, double seconds) {
-      return seconds <= 0 ? 0 : grown / seconds;
+    private static double rate(long increase, double seconds) {
+      return seconds <= 0 ? 0 : increase / seconds;
     }
   }
 

@@ -42,20 +42,20 @@ public final class ClusterTraces {
   private final NodeRpc.Question<Boolean, Parts> parts;
   private final NodeRpc.Question<Piece, byte[]> read;
 
-  public ClusterTraces(Traces traces, NodeRpc questions) {
+  public ClusterTraces(Traces traces, NodeRpc rpc) {
     this.traces = traces;
-    this.questions = questions;
+    this.questions = rpc;
     start =
-        questions.define(
+        rpc.define(
             "start-trace",
             Trace.class,
             Boolean.class,
             trace -> {
-              traces.start(trace.on(questions.self(), null));
+              traces.start(trace.on(rpc.self(), null));
               return true;
             });
     stop =
-        questions.define(
+        rpc.define(
             "stop-trace",
             String.class,
             Boolean.class,
@@ -63,9 +63,8 @@ public final class ClusterTraces {
               traces.stop(name);
               return true;
             });
-    parts =
-        questions.define("traces", Boolean.class, Parts.class, unused -> new Parts(traces.own()));
-    read = questions.define("read-trace", Piece.class, byte[].class, this::readHere);
+    parts = rpc.define("traces", Boolean.class, Parts.class, unused -> new Parts(traces.own()));
+    read = rpc.define("read-trace", Piece.class, byte[].class, this::readHere);
   }
 
   public Trace start(Trace trace) throws IOException {
@@ -89,26 +88,26 @@ public final class ClusterTraces {
             .askOthers(true, NodeRpc.SHORT_TIMEOUT)
             .with(questions.self(), new Parts(traces.own()));
     List<Trace> all = new ArrayList<>();
-    current.answers().forEach(one -> all.addAll(one.all));
+    current.answers().forEach(nodeParts -> all.addAll(nodeParts.all));
     for (Trace part : traces.stored()) {
       if (!current.byNode().containsKey(nodeOf(part))) {
         all.add(ofSilentNode(part));
       }
     }
-    Map<String, Trace> whole = new TreeMap<>();
+    Map<String, Trace> merged = new TreeMap<>();
     for (Trace part : all) {
       if (node == null || node.equals(nodeOf(part))) {
-        whole.merge(part.name(), part, ClusterTraces::sum);
+        merged.merge(part.name(), part, ClusterTraces::sum);
       }
     }
-    return new Items<>(List.copyOf(whole.values()), null, current.missing());
+    return new Items<>(List.copyOf(merged.values()), null, current.missing());
   }
 
   public @Nullable Trace get(String name, @Nullable String node) {
     Items<Trace> all = list(node);
     return all.items().stream()
-        .filter(one -> one.name().equals(name))
-        .map(one -> one.on(one.node(), all.missing()))
+        .filter(trace -> trace.name().equals(name))
+        .map(trace -> trace.on(trace.node(), all.missing()))
         .findFirst()
         .orElse(null);
   }
@@ -128,21 +127,23 @@ public final class ClusterTraces {
   }
 
   /// A trace ends with its last part. But if a part has hit a limit, that is the reason to tell.
-  private static Trace sum(Trace one, Trace other) {
+  private static Trace sum(Trace first, Trace second) {
     Trace last =
-        one.endedAt() == null || other.endedAt() != null && one.endedAt().isAfter(other.endedAt())
-            ? one
-            : other;
-    String firstBy = (last == one ? other : one).endedBy();
-    boolean isCut = last.endedAt() != null && ("size".equals(firstBy) || "disk".equals(firstBy));
+        first.endedAt() == null
+                || second.endedAt() != null && first.endedAt().isAfter(second.endedAt())
+            ? first
+            : second;
+    String earlierEndedBy = (last == first ? second : first).endedBy();
+    boolean hitLimit =
+        last.endedAt() != null && ("size".equals(earlierEndedBy) || "disk".equals(earlierEndedBy));
     Trace sum =
         last.with(
             last.state(),
             last.endedAt(),
-            isCut ? firstBy : last.endedBy(),
-            one.entries() + other.entries(),
-            one.bytes() + other.bytes(),
-            one.dropped() + other.dropped());
+            hitLimit ? earlierEndedBy : last.endedBy(),
+            first.entries() + second.entries(),
+            first.bytes() + second.bytes(),
+            first.dropped() + second.dropped());
     return sum.on(null, null);
   }
 
@@ -151,7 +152,7 @@ public final class ClusterTraces {
   /// The nodes that have a part of a trace.
   public List<String> nodesOf(String name) {
     return traces.stored().stream()
-        .filter(one -> one.name().equals(name))
+        .filter(part -> part.name().equals(name))
         .map(this::nodeOf)
         .toList();
   }
@@ -236,8 +237,8 @@ public final class ClusterTraces {
     }
 
     private void fetch() throws IOException {
-      var wanted = new Piece(name, fetched);
-      piece = node.equals(questions.self()) ? readHere(wanted) : read.ask(node, wanted);
+      var request = new Piece(name, fetched);
+      piece = node.equals(questions.self()) ? readHere(request) : read.ask(node, request);
       at = 0;
       fetched += piece.length;
       isLastPiece = piece.length < PIECE_BYTES;

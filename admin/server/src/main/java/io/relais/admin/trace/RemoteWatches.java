@@ -55,44 +55,44 @@ public final class RemoteWatches implements MetricsSampler.Watcher {
     CompletableFuture<?> started = CompletableFuture.completedFuture(true);
     Batch batch;
     synchronized (this) {
-      Watched one = all.get(fetch);
-      if (one == null) {
+      Watched watched = all.get(fetch);
+      if (watched == null) {
         if (all.size() >= WATCHES_MAX) {
           throw ApiException.unavailable(WATCHES_MAX + " timelines are already being followed");
         }
-        one = new Watched(fetch);
-        all.put(fetch, one);
-        started = history.watch(one.watch);
+        watched = new Watched(fetch);
+        all.put(fetch, watched);
+        started = history.watch(watched.watch);
       }
-      batch = take(one);
+      batch = take(watched);
     }
     var unused = BrokerAnswers.await(started);
     return batch;
   }
 
-  private Batch take(Watched one) throws InterruptedException {
-    one.fetchedNanos = System.nanoTime();
+  private Batch take(Watched watched) throws InterruptedException {
+    watched.fetchedNanos = System.nanoTime();
     List<TimelineEntry> entries = new ArrayList<>();
     for (int bytes = 0; bytes < BATCH_BYTES; ) {
-      var entry = one.waiting.next(0);
+      var entry = watched.waiting.next(0);
       if (entry == null) {
         break;
       }
       bytes += WaitingEntries.size(entry);
-      entries.add(WaitingEntries.told(entry, one.watch.payloadBytesMax(), node));
+      entries.add(WaitingEntries.told(entry, watched.watch.payloadBytesMax(), node));
     }
-    long before = one.dropped;
-    one.dropped = one.waiting.dropped();
-    return new Batch(entries, one.dropped - before);
+    long before = watched.dropped;
+    watched.dropped = watched.waiting.dropped();
+    return new Batch(entries, watched.dropped - before);
   }
 
   @Override
   public synchronized void onSample(Overview now) {
-    for (Iterator<Watched> each = all.values().iterator(); each.hasNext(); ) {
-      Watched one = each.next();
-      if (System.nanoTime() - one.fetchedNanos > UNUSED_NANOS) {
-        each.remove();
-        var unused = history.unwatch(one.watch);
+    for (Iterator<Watched> iterator = all.values().iterator(); iterator.hasNext(); ) {
+      Watched watched = iterator.next();
+      if (System.nanoTime() - watched.fetchedNanos > UNUSED_NANOS) {
+        iterator.remove();
+        var unused = history.unwatch(watched.watch);
       }
     }
   }

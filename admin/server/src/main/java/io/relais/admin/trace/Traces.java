@@ -77,20 +77,20 @@ public final class Traces implements AutoCloseable {
     volatile long bytes;
     volatile @Nullable String stopped;
 
-    Recording(Trace begun, OutputStream out) {
-      this.begun = begun;
+    Recording(Trace trace, OutputStream out) {
+      this.begun = trace;
       this.out = out;
-      this.endsNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(begun.seconds());
-      String range = begun.address();
+      this.endsNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(trace.seconds());
+      String range = trace.address();
       this.watch =
           new Watch(
-              begun.clientId(),
-              begun.username(),
+              trace.clientId(),
+              trace.username(),
               range == null ? null : AddressRange.parse(range),
-              begun.topic(),
-              begun.payloadBytes(),
+              trace.topic(),
+              trace.payloadBytes(),
               waiting);
-      this.thread = Threads.light().name("relais-trace-" + begun.name()).unstarted(this);
+      this.thread = Threads.light().name("relais-trace-" + trace.name()).unstarted(this);
     }
 
     @Override
@@ -142,8 +142,8 @@ public final class Traces implements AutoCloseable {
       bytes += more;
     }
 
-    void stop(String why) {
-      stopped = why;
+    void stop(String reason) {
+      stopped = reason;
       try {
         thread.join(Duration.ofSeconds(5));
       } catch (InterruptedException e) {
@@ -212,11 +212,11 @@ public final class Traces implements AutoCloseable {
       }
     }
     onHeap.keySet().removeIf(name -> !shelf.ids().contains(id(name)));
-    Path there = folder;
-    if (there == null || !Files.isDirectory(there)) {
+    Path directory = folder;
+    if (directory == null || !Files.isDirectory(directory)) {
       return;
     }
-    try (Stream<Path> files = Files.list(there)) {
+    try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         String name = String.valueOf(file.getFileName()).replace(SUFFIX, "");
         if (!shelf.ids().contains(id(name))) {
@@ -224,7 +224,7 @@ public final class Traces implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      LOG.warn("Cannot remove old traces in {}: {}", there, e.toString());
+      LOG.warn("Cannot remove old traces in {}: {}", directory, e.toString());
     }
   }
 
@@ -258,12 +258,12 @@ public final class Traces implements AutoCloseable {
     List<Trace> others =
         stored().stream()
             .filter(
-                one ->
-                    !one.name().equals(name)
-                        || isOwn(one)
-                        || !one.startedAt().equals(trace.startedAt()))
+                part ->
+                    !part.name().equals(name)
+                        || isOwn(part)
+                        || !part.startedAt().equals(trace.startedAt()))
             .toList();
-    if (others.stream().anyMatch(one -> one.name().equals(name))) {
+    if (others.stream().anyMatch(part -> part.name().equals(name))) {
       throw ApiException.conflict("The trace '" + name + "' already exists");
     }
     if (running.size() >= RUNNING_MAX) {
@@ -297,15 +297,15 @@ public final class Traces implements AutoCloseable {
   }
 
   private OutputStream open(String name) {
-    Path there = folder;
-    if (there == null) {
+    Path directory = folder;
+    if (directory == null) {
       var memory = new ByteArrayOutputStream();
       onHeap.put(name, memory);
       return memory;
     }
-    Path path = there.resolve(name + SUFFIX);
+    Path path = directory.resolve(name + SUFFIX);
     try {
-      PrivateFiles.createFolder(there);
+      PrivateFiles.createFolder(directory);
       FileChannel file =
           PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       return new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
@@ -342,7 +342,7 @@ public final class Traces implements AutoCloseable {
   List<Trace> own() {
     return stored().stream()
         .filter(this::isOwn)
-        .map(one -> get(one.name()))
+        .map(part -> get(part.name()))
         .filter(Objects::nonNull)
         .toList();
   }
@@ -353,7 +353,7 @@ public final class Traces implements AutoCloseable {
   }
 
   /// Some bytes of the JSON lines that this node has recorded; none at the end.
-  byte[] read(String name, long from, int most) throws IOException {
+  byte[] read(String name, long from, int maxBytes) throws IOException {
     Trace trace = get(name);
     if (trace == null) {
       return new byte[0];
@@ -365,7 +365,7 @@ public final class Traces implements AutoCloseable {
             ? new ByteArrayInputStream(memory.toByteArray())
             : Files.newInputStream(file)) {
       in.skipNBytes(from);
-      return in.readNBytes(most);
+      return in.readNBytes(maxBytes);
     }
   }
 
@@ -374,10 +374,10 @@ public final class Traces implements AutoCloseable {
     end(name, "stopped");
   }
 
-  private void end(String name, String why) {
+  private void end(String name, String reason) {
     Recording recording = running.get(name);
     if (recording != null) {
-      recording.stop(why);
+      recording.stop(reason);
     }
   }
 

@@ -40,9 +40,9 @@ class SignInLimitsTest {
       for (int i = 0; i < 300; i++) {
         all.add(threads.submit(() -> guess("admin", "192.0.2.1")));
       }
-      for (Future<?> one : all) {
+      for (Future<?> future : all) {
         try {
-          one.get();
+          future.get();
         } catch (ExecutionException e) {
           assertThat(e.getCause())
               .isInstanceOfSatisfying(
@@ -61,8 +61,8 @@ class SignInLimitsTest {
 
   @Test
   void checks_under_way_hold_up_only_their_own_account_and_address() throws Exception {
-    var free = new CountDownLatch(1);
-    var under = new CountDownLatch(105);
+    var release = new CountDownLatch(1);
+    var inProgress = new CountDownLatch(105);
     List<Future<?>> all = new ArrayList<>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       try {
@@ -75,21 +75,21 @@ class SignInLimitsTest {
                           account,
                           "192.0.2.1",
                           () -> {
-                            under.countDown();
-                            await(free);
+                            inProgress.countDown();
+                            await(release);
                             return "right";
                           })));
         }
-        assertThat(under.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(inProgress.await(30, TimeUnit.SECONDS)).isTrue();
 
         assertThatThrownBy(() -> guess("bob", "192.0.2.1")).isInstanceOf(ApiException.class);
         guess("bob", "192.0.2.2");
         guess("admin", "192.0.2.1");
       } finally {
-        free.countDown();
+        release.countDown();
       }
-      for (Future<?> one : all) {
-        one.get();
+      for (Future<?> future : all) {
+        future.get();
       }
     }
     guess("bob", "192.0.2.1");

@@ -29,9 +29,9 @@ public final class AddressRange {
       throw malformed(text);
     }
     byte[] network = unwrapped(address);
-    int most = network.length * 8;
+    int maxBits = network.length * 8;
     if (slash < 0) {
-      return new AddressRange(network, most);
+      return new AddressRange(network, maxBits);
     }
     int bits;
     try {
@@ -39,7 +39,7 @@ public final class AddressRange {
     } catch (NumberFormatException e) {
       throw malformed(text);
     }
-    if (bits < 0 || bits > most) {
+    if (bits < 0 || bits > maxBits) {
       throw malformed(text);
     }
     return new AddressRange(network, bits);

@@ -37,55 +37,55 @@ final class Argon2Check {
   boolean matches(String given, String hash) {
     String[] parts = hash.split("\\$v=|\\$m=|,t=|,p=|\\$", -1);
     byte[] expected = Base64.getDecoder().decode(parts[7]);
-    var asked =
+    var parameters =
         new Parameters(
             Integer.parseInt(parts[2]),
             Integer.parseInt(parts[3]),
             Integer.parseInt(parts[4]),
             Integer.parseInt(parts[5]),
             expected.length);
-    if (!fits(asked)) {
+    if (!fits(parameters)) {
       throw new IllegalArgumentException(
           "it needs %d MiB, which is too much for this heap; raise -Xmx%s"
               .formatted(
-                  asked.kibibytes / 1024,
+                  parameters.kibibytes / 1024,
                   HAS_BOUNCY_CASTLE ? "" : ", or add org.bouncycastle:bcprov-jdk18on"));
     }
-    room.acquireUninterruptibly(asked.kibibytes);
+    room.acquireUninterruptibly(parameters.kibibytes);
     try {
       return HAS_BOUNCY_CASTLE
           ? MessageDigest.isEqual(
-              expected, BouncyCastle.hash(asked, given, Base64.getDecoder().decode(parts[6])))
+              expected, BouncyCastle.hash(parameters, given, Base64.getDecoder().decode(parts[6])))
           : Password.check(given, hash).with(Argon2Function.getInstanceFromHash(hash));
     } finally {
-      room.release(asked.kibibytes);
+      room.release(parameters.kibibytes);
     }
   }
 
-  private synchronized boolean fits(Parameters asked) {
+  private synchronized boolean fits(Parameters parameters) {
     if (HAS_BOUNCY_CASTLE) {
-      return asked.kibibytes <= kibibytesMax;
+      return parameters.kibibytes <= kibibytesMax;
     }
-    if (kept.stream().mapToLong(Parameters::kibibytes).sum() + asked.kibibytes
+    if (kept.stream().mapToLong(Parameters::kibibytes).sum() + parameters.kibibytes
         <= kibibytesMax / 2) {
-      kept.add(asked);
+      kept.add(parameters);
     }
-    return kept.contains(asked);
+    return kept.contains(parameters);
   }
 
   /// A class of its own, which is loaded only if the library is there.
   private static final class BouncyCastle {
-    static byte[] hash(Parameters asked, String password, byte[] salt) {
+    static byte[] hash(Parameters parameters, String password, byte[] salt) {
       var generator = new Argon2BytesGenerator();
       generator.init(
           new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
-              .withVersion(asked.version)
-              .withMemoryAsKB(asked.kibibytes)
-              .withIterations(asked.passes)
-              .withParallelism(asked.lanes)
+              .withVersion(parameters.version)
+              .withMemoryAsKB(parameters.kibibytes)
+              .withIterations(parameters.passes)
+              .withParallelism(parameters.lanes)
               .withSalt(salt)
               .build());
-      byte[] hash = new byte[asked.length];
+      byte[] hash = new byte[parameters.length];
       generator.generateBytes(password.getBytes(UTF_8), hash);
       return hash;
     }

@@ -39,8 +39,8 @@ public final class Authentication {
       this(source, new LongAdder(), new LongAdder());
     }
 
-    void count(Answer said) {
-      switch (said) {
+    void count(Answer answer) {
+      switch (answer) {
         case Answer.Accept unused -> accepted.increment();
         case Answer.Refuse refuse when refuse == Answer.LEFT -> {}
         case Answer.Refuse refuse when refuse.reason() == ReasonCode.SERVER_BUSY -> {}
@@ -83,11 +83,13 @@ public final class Authentication {
   public void change(
       List<AuthenticationSource> all, Map<String, List<AuthenticationSource>> byListener) {
     var links = new IdentityHashMap<AuthenticationSource, Link>();
-    sources.all.forEach(kept -> links.put(kept.source, kept));
+    sources.all.forEach(link -> links.put(link.source, link));
     Function<List<AuthenticationSource>, List<Link>> linked =
-        some -> some.stream().map(one -> links.computeIfAbsent(one, Link::new)).toList();
+        sourceList ->
+            sourceList.stream().map(source -> links.computeIfAbsent(source, Link::new)).toList();
     Map<String, List<Link>> ofListeners = new HashMap<>();
-    byListener.forEach((listener, some) -> ofListeners.put(listener, linked.apply(some)));
+    byListener.forEach(
+        (listener, listenerSources) -> ofListeners.put(listener, linked.apply(listenerSources)));
     sources = new Sources(linked.apply(all), ofListeners);
   }
 
@@ -114,13 +116,13 @@ public final class Authentication {
   public List<SourceCounts> counts() {
     return sources.all.stream()
         .map(
-            one ->
+            link ->
                 new SourceCounts(
-                    one.source.name(),
-                    one.source.isConfigured(),
-                    one.accepted.sum(),
-                    one.refused.sum(),
-                    one.source.problem()))
+                    link.source.name(),
+                    link.source.isConfigured(),
+                    link.accepted.sum(),
+                    link.refused.sum(),
+                    link.source.problem()))
         .toList();
   }
 
@@ -132,26 +134,26 @@ public final class Authentication {
   /// Checks a client. `reply` gets the result from any thread. It is never [Answer.Abstain].
   public void authenticate(
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
-    List<Link> asked = sources.of(client.listener());
-    if (asked == null) {
+    List<Link> chain = sources.of(client.listener());
+    if (chain == null) {
       reply.accept(Answer.LISTENER_OPENING);
       return;
     }
-    if (asked.stream().noneMatch(one -> one.source.isConfigured())) {
+    if (chain.stream().noneMatch(link -> link.source.isConfigured())) {
       // Without any source, credentials are ignored, and all clients are anonymous.
       Answer refusal = username == null ? anonymousRefused(client) : NO_USERS;
       reply.accept(client.anonymousAllowed() ? new Answer.Accept(null) : refusal);
       return;
     }
     String address = client.network();
-    int given = client.clientId().length() + (username == null ? 0 : username.length());
-    long bytes = bytes(given + length(password));
+    int credentialLength = client.clientId().length() + (username == null ? 0 : username.length());
+    long bytes = bytes(credentialLength + length(password));
     if (!waiting.take(address, bytes)) {
       reply.accept(Answer.NO_ROOM);
       return;
     }
     ask(
-        asked,
+        chain,
         0,
         client,
         username,
@@ -177,8 +179,8 @@ public final class Authentication {
     return data == null ? 0 : data.length;
   }
 
-  private static long bytes(int given) {
-    return BYTES_OF_ONE + (long) COPIES * given;
+  private static long bytes(int credentialLength) {
+    return BYTES_OF_ONE + (long) COPIES * credentialLength;
   }
 
   private static void ask(
@@ -193,7 +195,7 @@ public final class Authentication {
       return;
     }
     Link link = sources.get(index);
-    Reply ofOthers =
+    Reply laterSourcesReply =
         reply.with(
             last -> {
               if (last instanceof Answer.Refuse refuse
@@ -209,12 +211,12 @@ public final class Authentication {
             username,
             password,
             reply.with(
-                said -> {
-                  link.count(said);
-                  if (said instanceof Answer.Abstain) {
-                    ask(sources, index + 1, client, username, password, ofOthers);
+                answer -> {
+                  link.count(answer);
+                  if (answer instanceof Answer.Abstain) {
+                    ask(sources, index + 1, client, username, password, laterSourcesReply);
                   } else {
-                    reply.accept(said);
+                    reply.accept(answer);
                   }
                 }));
   }
@@ -239,7 +241,7 @@ public final class Authentication {
 
   /// Whether the source that accepted this client no longer knows its user. Any thread.
   public boolean hasRemoved(Client client) {
-    return links(client.listener()).stream().anyMatch(one -> one.source.hasRemoved(client));
+    return links(client.listener()).stream().anyMatch(link -> link.source.hasRemoved(client));
   }
 
   /// Starts an exchange of AUTH packets for a new connection. Its data counts like that of other

@@ -91,8 +91,8 @@ public final class BanList {
     InetAddress plain = AddressRange.plain(internet.getAddress());
     Ban ban = holding(addresses.get(plain), nowMillis);
     for (int i = 0; ban == null && i < ranges.size(); i++) {
-      Range one = ranges.get(i);
-      ban = one.range.contains(plain) ? holding(one.ban, nowMillis) : null;
+      Range entry = ranges.get(i);
+      ban = entry.range.contains(plain) ? holding(entry.ban, nowMillis) : null;
     }
     return ban;
   }
@@ -120,21 +120,21 @@ public final class BanList {
     int p = 0;
     int t = 0;
     int star = -1; // in the pattern, the last one passed
-    int taken = 0; // where the text behind that star begins
+    int starMatchEnd = 0; // where the text behind that star begins
     while (t < text.length()) {
-      char wanted = p < pattern.length() ? pattern.charAt(p) : 0;
-      if (p < pattern.length() && wanted == '*') {
+      char expected = p < pattern.length() ? pattern.charAt(p) : 0;
+      if (p < pattern.length() && expected == '*') {
         star = p++;
-        taken = t;
-      } else if (p < pattern.length() && wanted == '?') {
+        starMatchEnd = t;
+      } else if (p < pattern.length() && expected == '?') {
         p++;
         t += width(text, t);
-      } else if (p < pattern.length() && wanted == text.charAt(t)) {
+      } else if (p < pattern.length() && expected == text.charAt(t)) {
         p++;
         t++;
       } else if (star >= 0) {
-        taken += width(text, taken);
-        t = taken;
+        starMatchEnd += width(text, starMatchEnd);
+        t = starMatchEnd;
         p = star + 1;
       } else {
         return false;
@@ -149,11 +149,11 @@ public final class BanList {
   private static boolean endsAlike(String pattern, String text) {
     int t = text.length();
     for (int p = pattern.length() - 1; p >= 0 && t > 0; p--) {
-      char wanted = pattern.charAt(p);
-      if (wanted == '*' || wanted == '?') {
+      char expected = pattern.charAt(p);
+      if (expected == '*' || expected == '?') {
         return true;
       }
-      if (wanted != text.charAt(--t)) {
+      if (expected != text.charAt(--t)) {
         return false;
       }
     }

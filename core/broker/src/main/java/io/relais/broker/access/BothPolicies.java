@@ -12,33 +12,34 @@ record BothPolicies(Policy first, Policy second) implements Policy {
     return second == OPEN ? first : first == OPEN ? second : new BothPolicies(first, second);
   }
 
-  private Verdict ask(Question question, Consumer<Verdict> later) {
+  private Verdict ask(Question query, Consumer<Verdict> later) {
     Verdict verdict =
-        question.to(
+        query.to(
             first,
             late -> {
-              Verdict both = late == Verdict.ALLOW ? question.to(second, later) : late;
+              Verdict both = late == Verdict.ALLOW ? query.to(second, later) : late;
               if (both != Verdict.LATER) {
                 later.accept(both);
               }
             });
-    return verdict == Verdict.ALLOW ? question.to(second, later) : verdict;
+    return verdict == Verdict.ALLOW ? query.to(second, later) : verdict;
   }
 
   @Override
   public Verdict mayConnect(Client client, Consumer<Verdict> later) {
-    return ask((policy, then) -> policy.mayConnect(client, then), later);
+    return ask((policy, callback) -> policy.mayConnect(client, callback), later);
   }
 
   @Override
   public Verdict mayPublish(
       Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-    return ask((policy, then) -> policy.mayPublish(client, topic, qos, retain, then), later);
+    return ask(
+        (policy, callback) -> policy.mayPublish(client, topic, qos, retain, callback), later);
   }
 
   @Override
   public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
-    return ask((policy, then) -> policy.maySubscribe(client, filter, qos, then), later);
+    return ask((policy, callback) -> policy.maySubscribe(client, filter, qos, callback), later);
   }
 
   @Override

@@ -66,10 +66,10 @@ public final class BuiltInUsers implements AuthenticationSource {
     return new BuiltInUsers("users of " + listener, file, null, passwords, followed);
   }
 
-  /// @param most how many different wrong passwords are checked for a user name from one address
+  /// @param limit how many different wrong passwords are checked for a user name from one address
   ///   within ten minutes; 0: unlimited
-  public void limitWrongPasswords(int most) {
-    checks.limitWrongPasswords(most);
+  public void limitWrongPasswords(int limit) {
+    checks.limitWrongPasswords(limit);
   }
 
   /// Whether it accepted this client and the user no longer exists. Any thread.
@@ -130,18 +130,18 @@ public final class BuiltInUsers implements AuthenticationSource {
     }
     String hash = user == null ? null : user.hash;
     Grant grant = user == null ? Grant.NONE : user.grant;
-    Rehashing by = rehashing;
-    Reply told =
-        username == null || hash == null || !grant.ofStoredUser() || by == null
+    Rehashing currentRehashing = rehashing;
+    Reply wrappedReply =
+        username == null || hash == null || !grant.ofStoredUser() || currentRehashing == null
             ? reply
             : reply.with(
                 answer -> {
                   reply.accept(answer);
                   if (answer instanceof Answer.Accept) {
-                    by.onLogin(username, text(password), hash, algorithm);
+                    currentRehashing.onLogin(username, text(password), hash, algorithm);
                   }
                 });
-    check(client, username, password, hash, new Answer.Accept(username, grant), told);
+    check(client, username, password, hash, new Answer.Accept(username, grant), wrappedReply);
   }
 
   /// The password hash of a user, and where it is stored.
@@ -224,8 +224,8 @@ public final class BuiltInUsers implements AuthenticationSource {
     checks.check(client.network(), name, given, hash, ifRight, reply);
   }
 
-  static Answer wrong(String why) {
-    return new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, why);
+  static Answer wrong(String reason) {
+    return new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, reason);
   }
 
   /// Accepts logins with SCRAM from now on.
@@ -249,16 +249,16 @@ public final class BuiltInUsers implements AuthenticationSource {
 
   /// See [PasswordChecks#checkProof].
   void checkProof(
-      Client client, String name, String nonce, Supplier<Answer> check, Consumer<Answer> told) {
-    checks.checkProof(client.network(), name, nonce, check, told);
+      Client client, String name, String nonce, Supplier<Answer> check, Consumer<Answer> callback) {
+    checks.checkProof(client.network(), name, nonce, check, callback);
   }
 
   /// Sets how new passwords are hashed.
   ///
-  /// @param ofOthers gives stored users such a hash when they log in; null: they keep theirs
-  public void hashWith(HashAlgorithm chosen, @Nullable Rehashing ofOthers) {
+  /// @param rehasher gives stored users such a hash when they log in; null: they keep theirs
+  public void hashWith(HashAlgorithm chosen, @Nullable Rehashing rehasher) {
     algorithm = chosen;
-    rehashing = ofOthers;
+    rehashing = rehasher;
   }
 
   /// How new passwords are hashed.

@@ -61,8 +61,8 @@ public enum CertificateName {
                 X500Principal.RFC2253,
                 Map.of("1.2.840.113549.1.9.1", "emailAddress", "2.5.4.5", "serialNumber"));
     var escaped = new StringBuilder();
-    for (byte one : name.getBytes(StandardCharsets.UTF_8)) {
-      escaped.append(one < 0 ? "\\%02X".formatted(one) : String.valueOf((char) one));
+    for (byte octet : name.getBytes(StandardCharsets.UTF_8)) {
+      escaped.append(octet < 0 ? "\\%02X".formatted(octet) : String.valueOf((char) octet));
     }
     return name.isEmpty() ? null : escaped.toString();
   }

@@ -28,14 +28,14 @@ final class ClientIdPattern {
 
   /// @param username null: the client has none. `%u` then matches nothing
   static boolean matches(String pattern, String clientId, @Nullable String username) {
-    boolean goesOn = pattern.endsWith(REST);
-    String text = goesOn ? pattern.substring(0, pattern.length() - 1) : pattern;
+    boolean isPrefix = pattern.endsWith(REST);
+    String text = isPrefix ? pattern.substring(0, pattern.length() - 1) : pattern;
     if (text.contains(USER)) {
       if (username == null || username.isEmpty()) {
         return false;
       }
       text = text.replace(USER, username);
     }
-    return goesOn ? clientId.startsWith(text) : clientId.equals(text);
+    return isPrefix ? clientId.startsWith(text) : clientId.equals(text);
   }
 }

@@ -38,13 +38,14 @@ public final class DecoySalts {
     this.store = store;
   }
 
-  /// @param told gets the salt, at once or on another thread; null: the key cannot be stored now
-  void find(String username, Consumer<byte @Nullable []> told) {
+  /// @param callback gets the salt, at once or on another thread; null: the key cannot be stored
+  ///   now
+  void find(String username, Consumer<byte @Nullable []> callback) {
     byte[] salt = salt(username);
     if (salt == null) {
-      var unused = createKey().thenRun(() -> told.accept(salt(username)));
+      var unused = createKey().thenRun(() -> callback.accept(salt(username)));
     } else {
-      told.accept(salt);
+      callback.accept(salt);
     }
   }
 

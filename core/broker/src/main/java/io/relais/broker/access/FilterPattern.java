@@ -108,13 +108,13 @@ public final class FilterPattern {
       }
       int slash = other.indexOf('/', from);
       int end = slash < 0 ? other.length() : slash;
-      boolean theirsIsWild =
+      boolean otherIsWild =
           isFilter && end - from == 1 && (other.charAt(from) == '+' || other.charAt(from) == '#');
       if (wild[i]) {
-        if (theirsIsWild && other.charAt(from) == '#') {
+        if (otherIsWild && other.charAt(from) == '#') {
           return i == 0 && levels.length == 2 && isRest(1); // `+/#` is all of `#`
         }
-      } else if (theirsIsWild || !isText(levels[i], other, from, end)) {
+      } else if (otherIsWild || !isText(levels[i], other, from, end)) {
         return false;
       }
       from = slash < 0 ? -1 : slash + 1;
@@ -124,8 +124,8 @@ public final class FilterPattern {
   /// Whether there is a topic that both match.
   public boolean overlaps(String filter) {
     boolean system = filter.startsWith("$");
-    boolean theirsBeginsWild = filter.startsWith(ONE) || filter.startsWith(REST);
-    if (wild[0] && system || theirsBeginsWild && !wild[0] && levels[0].startsWith("$")) {
+    boolean otherBeginsWild = filter.startsWith(ONE) || filter.startsWith(REST);
+    if (wild[0] && system || otherBeginsWild && !wild[0] && levels[0].startsWith("$")) {
       return false;
     }
     int from = 0;
@@ -145,8 +145,8 @@ public final class FilterPattern {
       if (i == levels.length) {
         return false;
       }
-      boolean theirsIsOne = single && filter.charAt(from) == '+';
-      if (!wild[i] && !theirsIsOne && !isText(levels[i], filter, from, end)) {
+      boolean otherIsSingleLevel = single && filter.charAt(from) == '+';
+      if (!wild[i] && !otherIsSingleLevel && !isText(levels[i], filter, from, end)) {
         return false;
       }
       from = slash < 0 ? -1 : slash + 1;

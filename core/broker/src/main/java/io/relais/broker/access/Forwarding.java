@@ -55,7 +55,7 @@ public final class Forwarding {
     List<String> lines =
         Stream.of("X-Forwarded-For", "X-Real-IP", "Forwarded")
             .map(header)
-            .filter(some -> !some.isEmpty())
+            .filter(values -> !values.isEmpty())
             .findFirst()
             .orElse(List.of());
     List<String> hops =

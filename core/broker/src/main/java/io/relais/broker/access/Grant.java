@@ -57,10 +57,12 @@ public record Grant(
     this(expiresAtMillis, rules, Set.of(), Origin.ELSEWHERE);
   }
 
-  /// @param told parsed JSON; null: no groups
+  /// @param groupsJson parsed JSON; null: no groups
   /// @throws IllegalArgumentException if it is invalid. The message says why, without values
-  public Grant withGroups(@Nullable Object told) {
-    return told == null ? this : new Grant(expiresAtMillis, rules, Groups.read(told), origin);
+  public Grant withGroups(@Nullable Object groupsJson) {
+    return groupsJson == null
+        ? this
+        : new Grant(expiresAtMillis, rules, Groups.read(groupsJson), origin);
   }
 
   /// With the current groups of a user in the store.

@@ -44,15 +44,15 @@ public final class Groups {
   /// Reads groups from a token, a service or a directory: a list of names, or a single one. It
   /// leaves out what no rule could name, unless nothing else is there.
   ///
-  /// @param said parsed JSON
+  /// @param json parsed JSON
   /// @throws IllegalArgumentException if it is invalid. The message says why, without values
-  static Set<String> read(Object said) {
+  static Set<String> read(Object json) {
     List<String> names = new ArrayList<>();
-    List<?> all = said instanceof List<?> list ? list : List.of(said);
-    for (Object one : all) {
-      if ((one instanceof String || one instanceof Integer || one instanceof Long)
-          && problemWithName(one.toString()) == null) {
-        names.add(one.toString());
+    List<?> all = json instanceof List<?> list ? list : List.of(json);
+    for (Object value : all) {
+      if ((value instanceof String || value instanceof Integer || value instanceof Long)
+          && problemWithName(value.toString()) == null) {
+        names.add(value.toString());
       }
     }
     if (names.isEmpty() && !all.isEmpty()) {

@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
 record GuardedPolicy(Policy policy) implements Policy {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedPolicy.class);
 
-  private static Verdict ask(Supplier<Verdict> question) {
+  private static Verdict ask(Supplier<Verdict> query) {
     try {
-      return requireNonNull(question.get(), "it returned null");
+      return requireNonNull(query.get(), "it returned null");
     } catch (RuntimeException e) {
       LOG.warn("The application's policy failed", e);
       return Verdict.FAILED;

@@ -84,38 +84,38 @@ public final class HeldMemory {
   /// Sets how much memory a holder uses in total.
   ///
   /// @return false if there is no room. Then the holder must end
-  public boolean hold(Holder who, long bytes) {
-    Held before = holders.get(who);
-    long had = before == null ? 0 : before.bytes;
-    long has = Math.min(bytes, max / 2);
-    if (has > had && !makeRoom(has - had, who)) {
-      crowdOut(who);
+  public boolean hold(Holder holder, long bytes) {
+    Held before = holders.get(holder);
+    long oldBytes = before == null ? 0 : before.bytes;
+    long newBytes = Math.min(bytes, max / 2);
+    if (newBytes > oldBytes && !makeRoom(newBytes - oldBytes, holder)) {
+      crowdOut(holder);
       return false;
     }
-    if (has < had) {
-      budget.bytes.giveBack(had - has);
+    if (newBytes < oldBytes) {
+      budget.bytes.giveBack(oldBytes - newBytes);
     }
-    if (has == 0) {
-      holders.remove(who);
+    if (newBytes == 0) {
+      holders.remove(holder);
     } else {
       holders.put(
-          who,
+          holder,
           before == null
-              ? new Held(has, nanoTime.getAsLong(), 0)
-              : new Held(has, before.sinceNanos, before.received));
+              ? new Held(newBytes, nanoTime.getAsLong(), 0)
+              : new Held(newBytes, before.sinceNanos, before.received));
     }
     return true;
   }
 
   /// The holder has finished something and starts with the next.
-  public void beginAnew(Holder who) {
-    beginAnew(who, 0);
+  public void beginAnew(Holder holder) {
+    beginAnew(holder, 0);
   }
 
-  private void beginAnew(Holder who, long received) {
-    Held held = holders.remove(who);
+  private void beginAnew(Holder holder, long received) {
+    Held held = holders.remove(holder);
     if (held != null) {
-      holders.put(who, new Held(held.bytes, nanoTime.getAsLong(), received));
+      holders.put(holder, new Held(held.bytes, nanoTime.getAsLong(), received));
     }
   }
 
@@ -123,26 +123,26 @@ public final class HeldMemory {
   /// so that slow connections can finish. Enough means a part of what they use. Otherwise a byte
   /// from time to time would be enough.
   public void checkProgress() {
-    List<Holder> moving = new ArrayList<>();
+    List<Holder> progressing = new ArrayList<>();
     holders.forEach(
-        (who, held) -> {
-          if (who.received() - held.received > held.bytes / CHECKS_MAX) {
-            moving.add(who);
+        (holder, held) -> {
+          if (holder.received() - held.received > held.bytes / CHECKS_MAX) {
+            progressing.add(holder);
           }
         });
-    moving.forEach(who -> beginAnew(who, who.received()));
+    progressing.forEach(holder -> beginAnew(holder, holder.received()));
   }
 
-  public void release(Holder who) {
-    Held held = holders.remove(who);
+  public void release(Holder holder) {
+    Held held = holders.remove(holder);
     if (held != null) {
       budget.bytes.giveBack(held.bytes);
     }
   }
 
-  private boolean makeRoom(long bytes, Holder forWhom) {
+  private boolean makeRoom(long bytes, Holder requester) {
     while (!budget.bytes.take(bytes)) {
-      if (!crowdOutOldest(forWhom)) {
+      if (!crowdOutOldest(requester)) {
         return budget.bytes.take(bytes, Math.min(budget.overdue.get() - overdueBytes, max / 2));
       }
     }
@@ -179,8 +179,8 @@ public final class HeldMemory {
     return nanoTime.getAsLong() - held.sinceNanos >= TIMEOUT_NANOS;
   }
 
-  private void crowdOut(Holder who) {
-    release(who); // first: what follows may need room itself
-    who.onCrowdedOut();
+  private void crowdOut(Holder holder) {
+    release(holder); // first: what follows may need room itself
+    holder.onCrowdedOut();
   }
 }

@@ -85,9 +85,9 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
       reply.accept(Answer.ABSTAIN);
       return;
     }
-    byte[] question;
+    byte[] requestBody;
     try {
-      question = question(client, username, password);
+      requestBody = question(client, username, password);
     } catch (CharacterCodingException unused) {
       reply.accept(
           new Answer.Refuse(
@@ -100,7 +100,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
       return;
     }
     if (url.getHost() != null) {
-      ask(url, question, username, address, reply);
+      ask(url, requestBody, username, address, reply);
       return;
     }
     // The name must be looked up first, and a loop must not wait for that.
@@ -108,7 +108,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
         .start(
             () -> {
               try {
-                ask(Urls.forHttpClient(url), question, username, address, reply);
+                ask(Urls.forHttpClient(url), requestBody, username, address, reply);
               } catch (UnknownHostException e) {
                 questions.giveBack(address, 1);
                 reply.accept(failed(e));
@@ -117,13 +117,13 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   }
 
   private void ask(
-      URI at, byte[] question, @Nullable String username, String address, Reply reply) {
+      URI at, byte[] requestBody, @Nullable String username, String address, Reply reply) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(at)
             .timeout(timeout)
             .header("Content-Type", "application/json")
             .header("Accept", "application/json")
-            .POST(BodyPublishers.ofByteArray(question));
+            .POST(BodyPublishers.ofByteArray(requestBody));
     headers.forEach(request::setHeader);
     CompletableFuture<HttpResponse<byte[]>> exchange =
         RepeatableRequest.send(
@@ -131,54 +131,55 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     exchange
         .copy()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .handle((said, failure) -> said == null ? failed(failure) : judge(username, said))
+        .handle(
+            (response, failure) -> response == null ? failed(failure) : judge(username, response))
         .whenComplete(
-            (judged, error) -> {
+            (answer, error) -> {
               exchange.cancel(true); // where it is not over
               questions.giveBack(address, 1);
-              reply.accept(error == null ? judged : failed(error));
+              reply.accept(error == null ? answer : failed(error));
             });
   }
 
   private static byte[] question(Client client, @Nullable String username, byte @Nullable [] given)
       throws CharacterCodingException {
-    Map<String, Object> question = new LinkedHashMap<>();
-    question.put("clientId", client.ownId());
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("clientId", client.ownId());
     if (username != null) {
-      question.put("username", username);
+      fields.put("username", username);
     }
     if (given != null) {
-      question.put(
+      fields.put(
           "password",
           StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(given)).toString());
     }
     if (client.address() instanceof InetSocketAddress internet) {
-      question.put("address", NetUtil.toSocketAddressString(internet));
+      fields.put("address", NetUtil.toSocketAddressString(internet));
     }
-    question.put("listener", client.listener());
-    return JSON.writeValueAsBytes(question);
+    fields.put("listener", client.listener());
+    return JSON.writeValueAsBytes(fields);
   }
 
-  private Answer judge(@Nullable String username, HttpResponse<byte[]> said) {
-    return switch (said.statusCode()) {
-      case 200 -> judge(username, said.body());
+  private Answer judge(@Nullable String username, HttpResponse<byte[]> response) {
+    return switch (response.statusCode()) {
+      case 200 -> judge(username, response.body());
       case 204 -> new Answer.Accept(username);
-      default -> unclear("it responded with status " + said.statusCode());
+      default -> unclear("it responded with status " + response.statusCode());
     };
   }
 
   private Answer judge(@Nullable String username, byte[] body) {
-    Map<?, ?> said;
+    Map<?, ?> response;
     try {
-      said = JSON.readValue(body, Map.class);
+      response = JSON.readValue(body, Map.class);
     } catch (JacksonException e) { // its message quotes the answer
-      said = null;
+      response = null;
     }
-    if (said == null) {
+    if (response == null) {
       return unclear("its response is not a JSON object");
     }
-    return switch (said.get("result") instanceof String text ? text : null) {
-      case "allow" -> allowed(username, said);
+    return switch (response.get("result") instanceof String text ? text : null) {
+      case "allow" -> allowed(username, response);
       case "deny" ->
           new Answer.Refuse(
               ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the HTTP service refused this client");
@@ -187,12 +188,12 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     };
   }
 
-  private Answer allowed(@Nullable String username, Map<?, ?> said) {
-    Object name = said.get("username");
+  private Answer allowed(@Nullable String username, Map<?, ?> response) {
+    Object name = response.get("username");
     if (name != null && !(name instanceof String text && !text.isEmpty())) {
       return unclear("the username in its response is not a string");
     }
-    Object acl = said.get("acl");
+    Object acl = response.get("acl");
     Grant grant;
     try {
       grant = acl == null ? Grant.NONE : new Grant(Long.MAX_VALUE, Grant.rules(acl));
@@ -201,7 +202,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     }
     try {
       return new Answer.Accept(
-          name == null ? username : (String) name, grant.withGroups(said.get("groups")));
+          name == null ? username : (String) name, grant.withGroups(response.get("groups")));
     } catch (IllegalArgumentException e) {
       return unclear("its response contains invalid groups: " + e.getMessage());
     }
@@ -209,23 +210,23 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
 
   private Answer failed(Throwable failure) {
     // The client's timer and ours end at the same time, and either can be first.
-    boolean isLate =
+    boolean timedOut =
         failure instanceof TimeoutException || failure.getCause() instanceof HttpTimeoutException;
     return unclear(
-        isLate
+        timedOut
             ? "it did not respond within " + timeout.toMillis() + " ms"
             : WebService.problem(failure));
   }
 
-  private Answer unclear(String why) {
+  private Answer unclear(String reason) {
     if (warnings.tryStart()) {
       LOG.warn(
           "The HTTP login service at {} gave no valid response, so Relais refuses clients: {}",
           WebService.shown(url),
-          why);
+          reason);
     }
     return new Answer.Refuse(
-        ReasonCode.SERVER_UNAVAILABLE, "the HTTP service gave no valid response: " + why);
+        ReasonCode.SERVER_UNAVAILABLE, "the HTTP service gave no valid response: " + reason);
   }
 
   @Override

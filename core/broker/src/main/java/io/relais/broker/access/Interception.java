@@ -21,6 +21,6 @@ public interface Interception {
   boolean wants(String topic);
 
   /// @param payloadBytesMax the limit for a changed payload
-  /// @param then is called exactly once, from any thread
-  void intercept(Client client, Message message, int payloadBytesMax, Consumer<Result> then);
+  /// @param callback is called exactly once, from any thread
+  void intercept(Client client, Message message, int payloadBytesMax, Consumer<Result> callback);
 }

@@ -104,36 +104,36 @@ final class JwkSet implements TokenKeys {
   }
 
   @Override
-  public void find(JWSHeader header, Consumer<Found> then) {
-    List<TokenKey> fitting = fitting(header);
-    if (fitting != null && !fitting.isEmpty()) {
-      then.accept(new Found.Keys(fitting));
+  public void find(JWSHeader header, Consumer<Found> callback) {
+    List<TokenKey> matching = fitting(header);
+    if (matching != null && !matching.isEmpty()) {
+      callback.accept(new Found.Keys(matching));
       return;
     }
     try {
-      thread.execute(() -> then.accept(fetchAndFind(header)));
+      thread.execute(() -> callback.accept(fetchAndFind(header)));
     } catch (RejectedExecutionException e) {
-      then.accept(unavailable(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping"));
+      callback.accept(unavailable(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping"));
     }
   }
 
   /// Runs on the thread `relais-keys`. Tokens that waited while the set was fetched find the new
   /// keys.
   private Found fetchAndFind(JWSHeader header) {
-    List<TokenKey> fitting = fitting(header);
-    boolean found = fitting != null && !fitting.isEmpty();
+    List<TokenKey> matching = fitting(header);
+    boolean found = matching != null && !matching.isEmpty();
     if (!found && (!fetched || System.nanoTime() - fetchedNanos >= pauseNanos)) {
       fetch();
-      fitting = fitting(header);
+      matching = fitting(header);
     }
-    return fitting == null
+    return matching == null
         ? unavailable(
             ReasonCode.SERVER_UNAVAILABLE, "cannot fetch the token signing keys from " + where)
-        : new Found.Keys(fitting);
+        : new Found.Keys(matching);
   }
 
-  private static Found unavailable(ReasonCode reason, String why) {
-    return new Found.Unavailable(new Answer.Refuse(reason, why));
+  private static Found unavailable(ReasonCode reason, String description) {
+    return new Found.Unavailable(new Answer.Refuse(reason, description));
   }
 
   /// @return null if no keys have been fetched yet
@@ -159,9 +159,9 @@ final class JwkSet implements TokenKeys {
     }
   }
 
-  private void warn(@Nullable String why) {
+  private void warn(@Nullable String reason) {
     String rest = keys == null ? "Relais accepts no tokens" : "the old keys stay in use";
-    LOG.warn("Cannot fetch the token signing keys from {}, so {}: {}", where, rest, why);
+    LOG.warn("Cannot fetch the token signing keys from {}, so {}: {}", where, rest, reason);
   }
 
   private static String get(HttpClient http, URI url) throws IOException, InterruptedException {
@@ -215,19 +215,21 @@ final class JwkSet implements TokenKeys {
   /// @return null if this kind of key is not supported, for example a secret, which nobody should
   ///   publish
   private static @Nullable TokenKey usable(JWK jwk) throws JOSEException, GeneralSecurityException {
-    PublicKey made =
+    PublicKey publicKey =
         switch (jwk) {
           case RSAKey rsa -> rsa.toRSAPublicKey();
           case ECKey ec -> ec.toECPublicKey();
           case OctetKeyPair pair when pair.getCurve().equals(Curve.Ed25519) -> ed25519(pair);
           default -> null;
         };
-    if (made == null) {
+    if (publicKey == null) {
       return null;
     }
-    TokenKey key = TokenKey.of(jwk.getKeyID(), made);
-    Algorithm meant = jwk.getAlgorithm();
-    return meant == null ? key : key.only(JWSAlgorithm.parse(meant.getName()));
+    TokenKey key = TokenKey.of(jwk.getKeyID(), publicKey);
+    Algorithm declaredAlgorithm = jwk.getAlgorithm();
+    return declaredAlgorithm == null
+        ? key
+        : key.only(JWSAlgorithm.parse(declaredAlgorithm.getName()));
   }
 
   private static PublicKey ed25519(OctetKeyPair pair) throws GeneralSecurityException {

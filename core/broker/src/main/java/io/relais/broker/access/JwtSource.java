@@ -166,17 +166,17 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
                 switch (found) {
                   case TokenKeys.Found unused when !reply.isWanted() -> Answer.LEFT;
                   case TokenKeys.Found.Unavailable(Answer.Refuse refusal) -> refusal;
-                  case TokenKeys.Found.Keys(List<TokenKey> fitting) ->
-                      judge(token, fitting, clientId);
+                  case TokenKeys.Found.Keys(List<TokenKey> matchingKeys) ->
+                      judge(token, matchingKeys, clientId);
                 }));
   }
 
-  private Answer judge(SignedJWT token, List<TokenKey> fitting, String clientId) {
-    if (fitting.isEmpty()) {
+  private Answer judge(SignedJWT token, List<TokenKey> matchingKeys, String clientId) {
+    if (matchingKeys.isEmpty()) {
       return refused("no key matches the algorithm and key ID of the token");
     }
     try {
-      for (TokenKey key : fitting) {
+      for (TokenKey key : matchingKeys) {
         if (isSigned(token, key)) {
           return judge(token.getJWTClaimsSet(), clientId);
         }
@@ -263,14 +263,16 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return found;
   }
 
-  /// @param told a pattern or a list of patterns. Anything else allows nothing
-  private static boolean mayUse(String clientId, String username, @Nullable Object told) {
+  /// @param claimValue a pattern or a list of patterns. Anything else allows nothing
+  private static boolean mayUse(String clientId, String username, @Nullable Object claimValue) {
     List<?> patterns =
-        told instanceof List<?> list ? list : told == null ? List.of() : List.of(told);
+        claimValue instanceof List<?> list
+            ? list
+            : claimValue == null ? List.of() : List.of(claimValue);
     return patterns.stream()
         .anyMatch(
-            one ->
-                one instanceof String pattern
+            element ->
+                element instanceof String pattern
                     && ClientIdPattern.problem(pattern) == null
                     && ClientIdPattern.matches(pattern, clientId, username));
   }
@@ -285,8 +287,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return expires > now ? expires : expires + LEEWAY_MILLIS;
   }
 
-  private static Answer refused(String why) {
-    return new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, why);
+  private static Answer refused(String reason) {
+    return new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, reason);
   }
 
   @Override

@@ -26,10 +26,10 @@ public final class LivePolicy implements Policy {
   private List<NamedPolicy> ofPlugins = List.of();
   private volatile Now now;
 
-  /// @param ofHost that of the program that embeds the node
-  public LivePolicy(Policy ofHost) {
-    this.ofHost = ofHost;
-    now = combine(rules, ofHost, ofPlugins);
+  /// @param hostPolicy that of the program that embeds the node
+  public LivePolicy(Policy hostPolicy) {
+    this.ofHost = hostPolicy;
+    now = combine(rules, hostPolicy, ofPlugins);
   }
 
   /// Replaces the policy of the program that embeds the node.
@@ -53,12 +53,13 @@ public final class LivePolicy implements Policy {
   }
 
   /// Without access rules, the policy of the host also decides who may read `$SYS`.
-  private static Now combine(Policy rules, Policy ofHost, List<NamedPolicy> ofPlugins) {
-    boolean hasRules = rules instanceof Rules some && !some.rules().isEmpty();
-    Policy general = hasRules || ofHost == OPEN ? rules : ofHost instanceof Rules ? ofHost : OPEN;
-    List<NamedPolicy> others = new ArrayList<>(ofPlugins);
-    if (ofHost != OPEN && ofHost != general) {
-      others.addFirst(new NamedPolicy("the application's policy", new GuardedPolicy(ofHost)));
+  private static Now combine(Policy rules, Policy hostPolicy, List<NamedPolicy> pluginPolicies) {
+    boolean hasRules = rules instanceof Rules ruleSet && !ruleSet.rules().isEmpty();
+    Policy general =
+        hasRules || hostPolicy == OPEN ? rules : hostPolicy instanceof Rules ? hostPolicy : OPEN;
+    List<NamedPolicy> others = new ArrayList<>(pluginPolicies);
+    if (hostPolicy != OPEN && hostPolicy != general) {
+      others.addFirst(new NamedPolicy("the application's policy", new GuardedPolicy(hostPolicy)));
     }
     return new Now(
         general,
@@ -73,7 +74,7 @@ public final class LivePolicy implements Policy {
 
   /// The rules for a client; null if no decision comes from rules.
   public @Nullable Rules rules(Client client) {
-    return now.rulesFor(client) instanceof Rules some ? some : null;
+    return now.rulesFor(client) instanceof Rules ruleSet ? ruleSet : null;
   }
 
   /// The policies besides the rules, in the order in which they are asked.

@@ -45,29 +45,29 @@ public final class PasswordAttemptLimiter {
     }
 
     boolean wasWrong(long password) {
-      return Arrays.stream(wrong).anyMatch(one -> one == password);
+      return Arrays.stream(wrong).anyMatch(candidate -> candidate == password);
     }
 
     /// @return false if this check is not under way here
     boolean end(long password, boolean right) {
-      boolean wasUnderWay = underWay.remove((Long) password); // one of them
-      if (wasUnderWay) {
+      boolean wasInProgress = underWay.remove((Long) password); // one of them
+      if (wasInProgress) {
         postponed.remove((Long) password);
       }
-      if (wasUnderWay && !right && !wasWrong(password)) {
+      if (wasInProgress && !right && !wasWrong(password)) {
         wrong = Arrays.copyOf(wrong, wrong.length + 1);
         wrong[wrong.length - 1] = password;
       }
-      return wasUnderWay;
+      return wasInProgress;
     }
 
     /// @return false if this check is not under way here
     boolean postpone(long password) {
-      boolean wasUnderWay = underWay.remove((Long) password);
-      if (wasUnderWay && !postponed.contains(password)) {
+      boolean wasInProgress = underWay.remove((Long) password);
+      if (wasInProgress && !postponed.contains(password)) {
         postponed.add(password);
       }
-      return wasUnderWay;
+      return wasInProgress;
     }
 
     Stream<Long> undecided() {
@@ -76,7 +76,8 @@ public final class PasswordAttemptLimiter {
 
     /// The number of different passwords that were wrong, or are still being checked.
     long count() {
-      return wrong.length + undecided().distinct().filter(one -> !wasWrong(one)).count();
+      return wrong.length
+          + undecided().distinct().filter(candidate -> !wasWrong(candidate)).count();
     }
   }
 
@@ -92,42 +93,43 @@ public final class PasswordAttemptLimiter {
 
   /// Call this before each check. So parallel attempts count too.
   ///
-  /// @param who the hash of name and address
+  /// @param pairHash the hash of name and address
   /// @param password the hash of the password and of the stored hash
-  /// @param most how many wrong passwords are checked within ten minutes
+  /// @param limit how many wrong passwords are checked within ten minutes
   /// @param nowMillis a clock that never jumps
   public synchronized Verdict begin(
-      long who, String address, long password, int most, long nowMillis) {
+      long pairHash, String address, long password, int limit, long nowMillis) {
     forget(nowMillis);
-    Tried tried =
-        known.containsKey(who) || room.take(address, 1)
-            ? known.computeIfAbsent(who, unused -> new Tried(address, nowMillis))
+    Tried attempts =
+        known.containsKey(pairHash) || room.take(address, 1)
+            ? known.computeIfAbsent(pairHash, unused -> new Tried(address, nowMillis))
             : overflow.computeIfAbsent(address, unused -> new Tried(address, nowMillis));
-    long guess = guess(who, password);
-    if (tried.wasWrong(guess)) {
+    long guess = guess(pairHash, password);
+    if (attempts.wasWrong(guess)) {
       return Verdict.WRONG;
     }
     // If many devices of a user connect with the same right password at once, it counts only once.
-    if (tried.undecided().noneMatch(one -> one == guess) && tried.count() >= most) {
+    if (attempts.undecided().noneMatch(candidate -> candidate == guess)
+        && attempts.count() >= limit) {
       return Verdict.TOO_MANY;
     }
-    tried.underWay.add(guess);
+    attempts.underWay.add(guess);
     return Verdict.CHECK;
   }
 
   /// Where names share a limit, the same password for another name is another guess.
-  private static long guess(long who, long password) {
-    return who ^ password;
+  private static long guess(long pairHash, long password) {
+    return pairHash ^ password;
   }
 
-  public synchronized void checked(long who, String address, long password, boolean right) {
-    long guess = guess(who, password);
-    Tried own = known.get(who);
+  public synchronized void checked(long pairHash, String address, long password, boolean right) {
+    long guess = guess(pairHash, password);
+    Tried pairAttempts = known.get(pairHash);
     Tried shared = overflow.get(address);
-    if (own != null && own.end(guess, right)) {
-      if (own.count() == 0) {
-        known.remove(who);
-        room.giveBack(own.address, 1);
+    if (pairAttempts != null && pairAttempts.end(guess, right)) {
+      if (pairAttempts.count() == 0) {
+        known.remove(pairHash);
+        room.giveBack(pairAttempts.address, 1);
       }
     } else if (shared != null && shared.end(guess, right) && shared.count() == 0) {
       overflow.remove(address);
@@ -136,11 +138,11 @@ public final class PasswordAttemptLimiter {
 
   /// In place of [#checked]. The password keeps counting until it is checked after another
   /// [#begin].
-  synchronized void postpone(long who, String address, long password) {
-    long guess = guess(who, password);
-    Tried own = known.get(who);
+  synchronized void postpone(long pairHash, String address, long password) {
+    long guess = guess(pairHash, password);
+    Tried pairAttempts = known.get(pairHash);
     Tried shared = overflow.get(address);
-    if ((own == null || !own.postpone(guess)) && shared != null) {
+    if ((pairAttempts == null || !pairAttempts.postpone(guess)) && shared != null) {
       var unused = shared.postpone(guess);
     }
   }

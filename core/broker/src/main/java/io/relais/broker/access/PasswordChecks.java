@@ -24,8 +24,8 @@ final class PasswordChecks {
     this.passwords = passwords;
   }
 
-  void limitWrongPasswords(int most) {
-    wrongPasswordsMax = most;
+  void limitWrongPasswords(int limit) {
+    wrongPasswordsMax = limit;
   }
 
   /// @param hash null: the user does not exist
@@ -78,13 +78,17 @@ final class PasswordChecks {
   ///
   /// @param nonce is different for each exchange
   void checkProof(
-      String address, String name, String nonce, Supplier<Answer> check, Consumer<Answer> told) {
-    slowStep(address, () -> new Guess(address, name, guesses.digest(nonce)).judge(check), told);
+      String address,
+      String name,
+      String nonce,
+      Supplier<Answer> check,
+      Consumer<Answer> callback) {
+    slowStep(address, () -> new Guess(address, name, guesses.digest(nonce)).judge(check), callback);
   }
 
-  private void slowStep(String address, Supplier<Answer> task, Consumer<Answer> told) {
-    if (!passwords.execute(address, () -> told.accept(task.get()))) {
-      told.accept(STOPPING);
+  private void slowStep(String address, Supplier<Answer> task, Consumer<Answer> callback) {
+    if (!passwords.execute(address, () -> callback.accept(task.get()))) {
+      callback.accept(STOPPING);
     }
   }
 
@@ -102,19 +106,19 @@ final class PasswordChecks {
 
     /// @return the refusal, or null if it may be checked
     @Nullable Answer begin() {
-      int most = wrongPasswordsMax;
-      if (most == 0) {
+      int limit = wrongPasswordsMax;
+      if (limit == 0) {
         return null;
       }
       long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-      return switch (guesses.begin(who, address, password, most, nowMillis)) {
+      return switch (guesses.begin(who, address, password, limit, nowMillis)) {
         case CHECK -> null;
         case WRONG -> BuiltInUsers.wrong("the same wrong password again");
         case TOO_MANY ->
             new Answer.Refuse(
                 ReasonCode.CONNECTION_RATE_EXCEEDED,
                 "more than %d wrong passwords for this user name from this address"
-                    .formatted(most));
+                    .formatted(limit));
       };
     }
 

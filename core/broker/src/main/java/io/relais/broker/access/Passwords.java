@@ -112,19 +112,19 @@ public final class Passwords implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       return e.getMessage();
     }
-    Matcher asked = ASKED.matcher(hash);
-    if (!asked.lookingAt()) {
+    Matcher parameters = ASKED.matcher(hash);
+    if (!parameters.lookingAt()) {
       return "is not an Argon2id hash";
     }
-    if (Long.parseLong(asked.group(1)) > MEMORY_KIBIBYTES_MAX
-        || Long.parseLong(asked.group(2)) > PASSES_MAX
-        || Long.parseLong(asked.group(3)) > LANES_MAX) {
+    if (Long.parseLong(parameters.group(1)) > MEMORY_KIBIBYTES_MAX
+        || Long.parseLong(parameters.group(2)) > PASSES_MAX
+        || Long.parseLong(parameters.group(3)) > LANES_MAX) {
       return "needs more than %d KiB, %d passes or %d lanes"
           .formatted(MEMORY_KIBIBYTES_MAX, PASSES_MAX, LANES_MAX);
     }
     // The library must not parse it: that allocates the memory of the hash, and keeps it for good.
-    boolean hasLanes = Long.parseLong(asked.group(3)) > 0;
-    return hasLanes && SALT_AND_HASH.matcher(hash.substring(asked.end())).matches()
+    boolean hasLanes = Long.parseLong(parameters.group(3)) > 0;
+    return hasLanes && SALT_AND_HASH.matcher(hash.substring(parameters.end())).matches()
         ? null
         : "is not an Argon2id hash";
   }
@@ -181,11 +181,11 @@ public final class Passwords implements AutoCloseable {
 
   /// Takes several ten milliseconds. Call it on one of these threads.
   ///
-  /// @param whose the user name, for the log
+  /// @param username the user name, for the log
   /// @param hash null: the user does not exist. The check takes the same time and fails
-  public boolean matches(String whose, String given, @Nullable String hash) {
+  public boolean matches(String username, String given, @Nullable String hash) {
     checks.increment();
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       if (hash != null && ForeignHash.isOne(hash) && ForeignHash.parse(hash).matches(given)) {
         return true;
@@ -207,11 +207,11 @@ public final class Passwords implements AutoCloseable {
       }
       return false;
     } catch (RuntimeException e) { // a hash that is damaged
-      LOG.warn("Cannot read the password hash of '{}': {}", whose, e.getMessage());
+      LOG.warn("Cannot read the password hash of '{}': {}", username, e.getMessage());
       return false;
     } finally {
       long before = slowNanos;
-      slowNanos = before + (System.nanoTime() - begun - before) / 8;
+      slowNanos = before + (System.nanoTime() - startNanos - before) / 8;
     }
   }
 

@@ -30,8 +30,8 @@ public final class Rehashing implements AutoCloseable {
   }
 
   /// SCRAM logins need their verifier, and a generated password needs no slow hash.
-  void onLogin(String username, String password, String hash, HashAlgorithm wanted) {
-    if (wanted.hasMade(hash)
+  void onLogin(String username, String password, String hash, HashAlgorithm algorithm) {
+    if (algorithm.hasMade(hash)
         || keepsHash.test(username)
         || Passwords.isScram(hash)
         || GeneratedPassword.looksLikeOne(password)
@@ -45,7 +45,8 @@ public final class Rehashing implements AutoCloseable {
             () -> {
               try {
                 if (!closed) {
-                  store.accept(new Command.ChangeUser(username, hash, wanted.hash(password), null));
+                  store.accept(
+                      new Command.ChangeUser(username, hash, algorithm.hash(password), null));
                 }
               } finally {
                 waiting.remove(username);

@@ -16,17 +16,17 @@ public interface Reply extends Consumer<Answer> {
   }
 
   /// A reply for the same client that handles the answer differently.
-  default Reply with(Consumer<Answer> then) {
-    Reply before = this;
+  default Reply with(Consumer<Answer> handler) {
+    Reply original = this;
     return new Reply() {
       @Override
       public void accept(Answer answer) {
-        then.accept(answer);
+        handler.accept(answer);
       }
 
       @Override
       public boolean isWanted() {
-        return before.isWanted();
+        return original.isWanted();
       }
     };
   }

@@ -137,10 +137,10 @@ public record Rule(
         && (listener == null || listener.equals(client.listener()));
   }
 
-  private boolean isAboutId(String wanted, Client client) {
+  private boolean isAboutId(String expected, Client client) {
     return isAboutConnecting()
-        ? ClientIdPattern.matches(wanted, client.ownId(), client.username())
-        : wanted.equals(client.ownId());
+        ? ClientIdPattern.matches(expected, client.ownId(), client.username())
+        : expected.equals(client.ownId());
   }
 
   private static String named(Client client) {

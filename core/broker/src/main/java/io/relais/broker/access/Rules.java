@@ -47,8 +47,8 @@ public final class Rules implements Policy {
     this(rules, false);
   }
 
-  private Rules(List<Rule> rules, boolean closed) {
-    this.closed = closed;
+  private Rules(List<Rule> rules, boolean denyByDefault) {
+    this.closed = denyByDefault;
     this.rules = rules.stream().map(Rules::prepared).toList();
     this.nameCertificates = rules.stream().anyMatch(rule -> rule.certificateName() != null);
     this.nameGroups = rules.stream().anyMatch(rule -> rule.group() != null);
@@ -92,10 +92,10 @@ public final class Rules implements Policy {
     Set<String> groups = nameGroups ? client.groups() : Set.of();
     List<Applied> applied = new ArrayList<>();
     for (Prepared prepared : rules) {
-      Applied one =
+      Applied appliedRule =
           prepared.rule.isAboutConnecting() ? null : prepared.to(client, commonName, groups);
-      if (one != null) {
-        applied.add(one);
+      if (appliedRule != null) {
+        applied.add(appliedRule);
       }
     }
     return new OfClient(
@@ -128,21 +128,21 @@ public final class Rules implements Policy {
     if (!rulesConnecting) {
       return new Decision(true, -1);
     }
-    int index = first(client, one -> one.rule.isAboutConnecting());
+    int index = first(client, candidate -> candidate.rule.isAboutConnecting());
     return new Decision(index >= 0 && rules.get(index).rule.effect() == Effect.ALLOW, index);
   }
 
   /// Whether a client may publish.
   public Decision onPublish(Client client, String topic, int qos, boolean retain) {
-    String meant = DelayedTopic.inner(topic);
-    int index = first(client, one -> one.decidesPublish(meant, qos, retain));
+    String effectiveTopic = DelayedTopic.inner(topic);
+    int index = first(client, candidate -> candidate.decidesPublish(effectiveTopic, qos, retain));
     Verdict verdict = forClient(client).mayPublish(client, topic, qos, retain, later -> {});
     return new Decision(verdict == Verdict.ALLOW, index);
   }
 
   /// Whether a client may subscribe.
   public Decision onSubscribe(Client client, String filter, int qos) {
-    int index = first(client, one -> one.decidesSubscribe(filter, qos));
+    int index = first(client, candidate -> candidate.decidesSubscribe(filter, qos));
     Verdict verdict = forClient(client).maySubscribe(client, filter, qos, later -> {});
     return new Decision(verdict == Verdict.ALLOW, index);
   }
@@ -162,7 +162,7 @@ public final class Rules implements Policy {
   /// @param whole the decision for the whole subscription
   /// @return its index; -1: there is none
   public int heldBackBy(Client client, String filter, Decision whole) {
-    int index = first(client, one -> one.deniesPartOf(filter));
+    int index = first(client, candidate -> candidate.deniesPartOf(filter));
     // Rules after the one that allows everything are never asked.
     return whole.index() >= 0 && index > whole.index() ? -1 : index;
   }
@@ -171,8 +171,8 @@ public final class Rules implements Policy {
     String commonName = client.commonName();
     Set<String> groups = client.groups();
     for (int i = 0; i < rules.size(); i++) {
-      Applied one = rules.get(i).to(client, commonName, groups);
-      if (one != null && decides.test(one)) {
+      Applied candidate = rules.get(i).to(client, commonName, groups);
+      if (candidate != null && decides.test(candidate)) {
         return i;
       }
     }
@@ -224,10 +224,10 @@ public final class Rules implements Policy {
     @Override
     public Verdict mayPublish(
         Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-      String meant = DelayedTopic.inner(topic);
-      for (Applied one : applied) {
-        if (one.decidesPublish(meant, qos, retain)) {
-          return one.verdict();
+      String effectiveTopic = DelayedTopic.inner(topic);
+      for (Applied candidate : applied) {
+        if (candidate.decidesPublish(effectiveTopic, qos, retain)) {
+          return candidate.verdict();
         }
       }
       return open ? Verdict.ALLOW : Verdict.DENY;
@@ -235,9 +235,9 @@ public final class Rules implements Policy {
 
     @Override
     public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
-      for (Applied one : applied) {
-        if (one.decidesSubscribe(filter, qos)) {
-          return one.verdict();
+      for (Applied candidate : applied) {
+        if (candidate.decidesSubscribe(filter, qos)) {
+          return candidate.verdict();
         }
       }
       return unruled(filter);
@@ -249,8 +249,8 @@ public final class Rules implements Policy {
 
     @Override
     public boolean checksDelivery(Client client, String filter) {
-      for (Applied one : applied) {
-        if (one.deniesPartOf(filter)) {
+      for (Applied candidate : applied) {
+        if (candidate.deniesPartOf(filter)) {
           return true;
         }
       }
@@ -259,9 +259,9 @@ public final class Rules implements Policy {
 
     @Override
     public boolean mayReceive(Client client, String topic) {
-      for (Applied one : applied) {
-        if (one.rule.action().isSubscribe() && one.pattern.matches(topic)) {
-          return one.rule.effect() == Effect.ALLOW;
+      for (Applied candidate : applied) {
+        if (candidate.rule.action().isSubscribe() && candidate.pattern.matches(topic)) {
+          return candidate.rule.effect() == Effect.ALLOW;
         }
       }
       return unruled(topic) == Verdict.ALLOW;

@@ -101,18 +101,18 @@ final class ScramExchange implements AuthenticationSource.Exchange {
     }
   }
 
-  private Step challenge(Matcher first, String username, byte @Nullable [] madeUpSalt) {
-    if (madeUpSalt == null) {
+  private Step challenge(Matcher first, String username, byte @Nullable [] decoySalt) {
+    if (decoySalt == null) {
       return new Step.Refuse(
           ReasonCode.SERVER_UNAVAILABLE, "the store did not accept the key for SCRAM salts");
     }
     BuiltInUsers.Found user = users.find(username);
     // Every name gets its text written and parsed, so that the time does not tell who exists.
-    String nobody = ScramVerifier.ofNobody(madeUpSalt).text();
+    String decoyText = ScramVerifier.ofNobody(decoySalt).text();
     ScramVerifier verifier =
         Objects.requireNonNullElseGet(
-            ScramVerifier.parse(user != null && user.hasVerifier() ? user.hash() : nobody),
-            () -> ScramVerifier.ofNobody(madeUpSalt)); // it is damaged
+            ScramVerifier.parse(user != null && user.hasVerifier() ? user.hash() : decoyText),
+            () -> ScramVerifier.ofNobody(decoySalt)); // it is damaged
     String nonce = first.group("nonce") + serverNonce;
     String answer = "r=" + nonce + "," + verifier.saltAndIterations();
     String header = ScramVerifier.base64(first.group("header").getBytes(UTF_8));
@@ -121,27 +121,27 @@ final class ScramExchange implements AuthenticationSource.Exchange {
     return new Step.Continue(answer.getBytes(UTF_8));
   }
 
-  private void onLast(String message, Challenge asked, Consumer<Step> next) {
+  private void onLast(String message, Challenge issued, Consumer<Step> next) {
     Matcher proof = PROOF.matcher(message);
     String withoutProof = proof.find() ? message.substring(0, proof.start()) : "";
     Matcher last = LAST.matcher(withoutProof);
     if (!last.matches()) {
       next.accept(wrong("the last SCRAM message is not of the form c=biws,r=NONCE,p=PROOF"));
-    } else if (!last.group("header").equals(asked.header)
-        || !last.group("nonce").equals(asked.nonce)) {
+    } else if (!last.group("header").equals(issued.header)
+        || !last.group("nonce").equals(issued.nonce)) {
       next.accept(wrong("the last SCRAM message does not repeat the header and the nonce"));
     } else {
-      check(asked, asked.messages + "," + withoutProof, proof.group(1), next);
+      check(issued, issued.messages + "," + withoutProof, proof.group(1), next);
     }
   }
 
-  private void check(Challenge asked, String messages, String proof, Consumer<Step> next) {
+  private void check(Challenge issued, String messages, String proof, Consumer<Step> next) {
     byte[] bits = Base64.getDecoder().decode(proof);
     users.checkProof(
         client,
-        asked.username,
-        asked.nonce,
-        () -> judge(asked, asked.verifier.accepts(messages, bits)),
+        issued.username,
+        issued.nonce,
+        () -> judge(issued, issued.verifier.accepts(messages, bits)),
         answer ->
             next.accept(
                 switch (answer) {
@@ -149,14 +149,15 @@ final class ScramExchange implements AuthenticationSource.Exchange {
                       new Step.Accept(
                           username,
                           grant,
-                          ("v=" + asked.verifier.signature(messages)).getBytes(UTF_8));
-                  case Answer.Refuse(ReasonCode reason, String why) -> new Step.Refuse(reason, why);
+                          ("v=" + issued.verifier.signature(messages)).getBytes(UTF_8));
+                  case Answer.Refuse(ReasonCode reason, String description) ->
+                      new Step.Refuse(reason, description);
                   case Answer.Abstain() -> throw new IllegalStateException("A proof is decided");
                 }));
   }
 
-  private Answer judge(Challenge asked, boolean right) {
-    BuiltInUsers.Found user = asked.user;
+  private Answer judge(Challenge issued, boolean right) {
+    BuiltInUsers.Found user = issued.user;
     if (user == null) {
       return BuiltInUsers.wrong("unknown user");
     }
@@ -167,12 +168,12 @@ final class ScramExchange implements AuthenticationSource.Exchange {
     if (!right) {
       return BuiltInUsers.wrong("wrong password");
     }
-    return user.equals(users.find(asked.username))
-        ? new Answer.Accept(asked.username, user.grant())
+    return user.equals(users.find(issued.username))
+        ? new Answer.Accept(issued.username, user.grant())
         : BuiltInUsers.wrong("the user was changed or removed during the login");
   }
 
-  private static Step wrong(String why) {
-    return new Step.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, why);
+  private static Step wrong(String reason) {
+    return new Step.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, reason);
   }
 }

@@ -16,8 +16,8 @@ interface TokenKeys extends AutoCloseable {
     record Unavailable(Answer.Refuse refusal) implements Found {}
   }
 
-  /// @param then called once, at once or from another thread
-  void find(JWSHeader header, Consumer<Found> then);
+  /// @param callback called once, at once or from another thread
+  void find(JWSHeader header, Consumer<Found> callback);
 
   @Override
   default void close() {}
@@ -25,8 +25,8 @@ interface TokenKeys extends AutoCloseable {
   /// Owner: immutable.
   record FixedKey(TokenKey key) implements TokenKeys {
     @Override
-    public void find(JWSHeader header, Consumer<Found> then) {
-      then.accept(new Found.Keys(key.fits(header) ? List.of(key) : List.of()));
+    public void find(JWSHeader header, Consumer<Found> callback) {
+      callback.accept(new Found.Keys(key.fits(header) ? List.of(key) : List.of()));
     }
   }
 }

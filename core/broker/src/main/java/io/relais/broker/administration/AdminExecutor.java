@@ -48,24 +48,24 @@ public final class AdminExecutor implements AutoCloseable {
   }
 
   public CompletableFuture<Outcome> submit(Command command) {
-    var answer = new CompletableFuture<Outcome>();
+    var result = new CompletableFuture<Outcome>();
     execute(
         () -> {
-          lane.submit(command, answer::complete);
+          lane.submit(command, result::complete);
           lane.flush();
         });
-    return answer;
+    return result;
   }
 
   /// Queries the state. In a cluster, the result may not reflect commands that are still pending.
-  public <T> CompletableFuture<T> queryState(Function<KeptState, T> question) {
-    var answer = new CompletableFuture<T>();
+  public <T> CompletableFuture<T> queryState(Function<KeptState, T> query) {
+    var result = new CompletableFuture<T>();
     execute(
         () -> {
-          lane.lookNow(question, answer::complete);
+          lane.lookNow(query, result::complete);
           lane.flush();
         });
-    return answer;
+    return result;
   }
 
   /// The stored sessions of these clients, by client id. Clients without one are left out.
@@ -85,7 +85,7 @@ public final class AdminExecutor implements AutoCloseable {
 
   /// Queries the sessions of these clients, each on its loop. Disconnected clients are omitted.
   public <T> CompletableFuture<Map<String, T>> querySessions(
-      List<String> clientIds, Function<Session, T> question) {
+      List<String> clientIds, Function<Session, T> query) {
     Map<Loop, List<Session>> byLoop = new HashMap<>();
     for (String id : clientIds) {
       Session session = sessionRegistry.get(id);
@@ -94,19 +94,19 @@ public final class AdminExecutor implements AutoCloseable {
       }
     }
     CompletableFuture<Map<String, T>> all = CompletableFuture.completedFuture(new HashMap<>());
-    for (Map.Entry<Loop, List<Session>> one : byLoop.entrySet()) {
+    for (Map.Entry<Loop, List<Session>> entry : byLoop.entrySet()) {
       CompletableFuture<Map<String, T>> ofLoop =
           CompletableFuture.supplyAsync(
               () -> {
-                Map<String, T> answers = new HashMap<>();
-                for (Session session : one.getValue()) {
+                Map<String, T> results = new HashMap<>();
+                for (Session session : entry.getValue()) {
                   if (session.isOpen()) {
-                    answers.put(session.clientId(), question.apply(session));
+                    results.put(session.clientId(), query.apply(session));
                   }
                 }
-                return answers;
+                return results;
               },
-              one.getKey().eventLoop());
+              entry.getKey().eventLoop());
       all =
           all.thenCombine(
               ofLoop,
@@ -120,12 +120,12 @@ public final class AdminExecutor implements AutoCloseable {
   }
 
   /// Runs a query on every loop and concatenates the results.
-  public <T> CompletableFuture<List<T>> queryLoops(Function<LoopParts, List<T>> question) {
+  public <T> CompletableFuture<List<T>> queryLoops(Function<LoopParts, List<T>> query) {
     CompletableFuture<List<T>> all = CompletableFuture.completedFuture(List.of());
     for (LoopParts parts : loops) {
       all =
           all.thenCombine(
-              CompletableFuture.supplyAsync(() -> question.apply(parts), parts.loop().eventLoop()),
+              CompletableFuture.supplyAsync(() -> query.apply(parts), parts.loop().eventLoop()),
               (before, more) -> {
                 List<T> sum = new ArrayList<>(before);
                 sum.addAll(more);

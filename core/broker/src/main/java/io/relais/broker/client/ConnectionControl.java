@@ -47,12 +47,12 @@ public interface ConnectionControl {
   void endIfHandled();
 
   /// Ends the connection. An MQTT 5 client is told why.
-  void disconnect(ReasonCode reason, String why);
+  void disconnect(ReasonCode reason, String description);
 
   /// Ends the connection of a 3.x client, which cannot be told that its message was refused.
-  void closeRefused(ReasonCode reason, String why);
+  void closeRefused(ReasonCode reason, String description);
 
   /// Ends the connection without responding to a request that could be neither allowed nor denied,
   /// so that the client retries.
-  void closeUndecided(String why);
+  void closeUndecided(String description);
 }

@@ -34,9 +34,9 @@ public final class ConnectionTrace {
   }
 
   /// @param claimed the user name in CONNECT, which nobody has checked yet
-  public void onConnect(Client asking, @Nullable String claimed) {
+  public void onConnect(Client connecting, @Nullable String claimed) {
     claimedName = claimed;
-    onRenamed(asking);
+    onRenamed(connecting);
   }
 
   /// The client has another client ID or user name than before.
@@ -94,8 +94,8 @@ public final class ConnectionTrace {
     return probe != null;
   }
 
-  public void refusedMessage(String topic, String why) {
-    TimelineEntry entry = timeline.refusedMessage(id(), username(), written(), topic, why);
+  public void refusedMessage(String topic, String reason) {
+    TimelineEntry entry = timeline.refusedMessage(id(), username(), written(), topic, reason);
     if (probe != null) {
       probe.tell(entry);
     }

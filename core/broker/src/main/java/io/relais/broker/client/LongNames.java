@@ -18,8 +18,8 @@ public final class LongNames {
   private final long max;
   private long taken;
 
-  public LongNames(ByteBudget ofLoop, long max) {
-    this.ofLoop = ofLoop;
+  public LongNames(ByteBudget loopBudget, long max) {
+    this.ofLoop = loopBudget;
     this.max = max;
   }
 

@@ -125,9 +125,9 @@ public final class SessionStatus {
     open = false;
   }
 
-  public void onReauthenticated(Client as) {
-    client = as;
-    username = as.username();
+  public void onReauthenticated(Client authenticated) {
+    client = authenticated;
+    username = authenticated.username();
   }
 
   /// The access rules may have changed.

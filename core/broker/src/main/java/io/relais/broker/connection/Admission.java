@@ -85,8 +85,8 @@ public final class Admission {
 
   /// Checks whether the client may connect. Then calls [ConnectHandler#onAdmitted], or refuses the
   /// client.
-  void ask(Client asking, Packet.Connect said, Peer peer) {
-    client = asking;
+  void ask(Client unverified, Packet.Connect connect, Peer peer) {
+    client = unverified;
     if (connection.isOfBridge()) {
       connection.reader().pause(PauseReason.ANSWER);
       life().continueConnect(ConnectHandler::onAdmitted);
@@ -94,12 +94,12 @@ public final class Admission {
     }
     loop.updateTime();
     if (refuseIfBanned(rules.bans().now().ofAddress(peer.address(), loop.nowMillis()))
-        || refuseIfTooFast(rates.exceededBeforeLogin(asking, loop.nowMillis()))) {
+        || refuseIfTooFast(rates.exceededBeforeLogin(unverified, loop.nowMillis()))) {
       return; // before querying an authentication source or hashing a password
     }
 
     login = new Login(authentication, loop, connection);
-    login.begin(asking, said, peer.certifiedName());
+    login.begin(unverified, connect, peer.certifiedName());
   }
 
   /// The login was successful.
@@ -110,9 +110,9 @@ public final class Admission {
     String givenName = login == null ? null : login.givenName();
     switch (tenancy.checkGivenName(
         tenancy.admit(client, givenName), givenName, authentication::sourcesOf)) {
-      case Tenancy.Refused(ReasonCode reason, String why) -> {
+      case Tenancy.Refused(ReasonCode reason, String detail) -> {
         loop.counters().increment(Counter.DENIED_CONNECTS);
-        life().refuse(reason, why);
+        life().refuse(reason, detail);
       }
       case Tenancy.Placed placed -> {
         tenant = placed.tenant();
@@ -141,9 +141,9 @@ public final class Admission {
     askPolicy(known, () -> life().continueConnect(ConnectHandler::onAdmitted));
   }
 
-  /// @param why for the log. The client only learns that its login was refused
-  void refuseLogin(ReasonCode reason, String why) {
-    refuseLogin(new Answer.Refuse(reason, why));
+  /// @param detail for the log. The client only learns that its login was refused
+  void refuseLogin(ReasonCode reason, String detail) {
+    refuseLogin(new Answer.Refuse(reason, detail));
   }
 
   void refuseLogin(Answer.Refuse refusal) {
@@ -163,10 +163,10 @@ public final class Admission {
     return true;
   }
 
-  /// @param whose the limit that is exceeded, or null
+  /// @param exceededLimit the limit that is exceeded, or null
   /// @return whether the client was refused
-  private boolean refuseIfTooFast(@Nullable String whose) {
-    if (whose == null) {
+  private boolean refuseIfTooFast(@Nullable String exceededLimit) {
+    if (exceededLimit == null) {
       return false;
     }
     loop.counters().increment(Counter.RATE_LIMITED_CONNECTS);
@@ -175,7 +175,9 @@ public final class Admission {
             ReasonCode.CONNECTION_RATE_EXCEEDED,
             "the connection rate limit is exceeded (%s)"
                 .formatted(
-                    whose.equals(Rates.TENANT) ? "the tenant's rates" : "limits.rates." + whose));
+                    exceededLimit.equals(Rates.TENANT)
+                        ? "the tenant's rates"
+                        : "limits.rates." + exceededLimit));
     return true;
   }
 
@@ -341,16 +343,16 @@ public final class Admission {
     }
   }
 
-  /// @param why for the log. The client only learns that it failed
-  void refuseReauthentication(ReasonCode reason, String why) {
-    LOG.debug("{} failed to re-authenticate: {}", connection, why);
+  /// @param detail for the log. The client only learns that it failed
+  void refuseReauthentication(ReasonCode reason, String detail) {
+    LOG.debug("{} failed to re-authenticate: {}", connection, detail);
     loop.counters().increment(Counter.ofRefusedLogin(reason));
     life().disconnect(ReasonCode.NOT_AUTHORIZED, "re-authentication failed");
   }
 
   /// The client has authenticated again, perhaps as another user.
-  void onReauthenticated(Client as) {
-    Client known = withGroups(as);
+  void onReauthenticated(Client identity) {
+    Client known = withGroups(identity);
     trace().onRenamed(known);
     become(known);
     if (life().isOpen()) {
@@ -359,14 +361,14 @@ public final class Admission {
     onBans(rules.bans().now());
   }
 
-  private void become(Client as) {
-    if (leavesTenant(as)) {
+  private void become(Client identity) {
+    if (leavesTenant(identity)) {
       return;
     }
-    client = as;
+    client = identity;
     Session session = connection.session();
     if (session != null) {
-      session.onReauthenticated(as);
+      session.onReauthenticated(identity);
     }
     askAgain();
   }
@@ -378,11 +380,12 @@ public final class Admission {
     }
   }
 
-  private void askPolicy(Client who, Runnable ifAllowed) {
+  private void askPolicy(Client identity, Runnable ifAllowed) {
     Policy.Verdict verdict =
         rules
             .policy()
-            .mayConnect(who, later -> loop.eventLoop().execute(() -> onVerdict(later, ifAllowed)));
+            .mayConnect(
+                identity, later -> loop.eventLoop().execute(() -> onVerdict(later, ifAllowed)));
     if (verdict != Policy.Verdict.LATER) {
       onVerdict(verdict, ifAllowed);
     }
@@ -406,19 +409,19 @@ public final class Admission {
   }
 
   private String decidingRule() {
-    Client who = Objects.requireNonNull(client);
-    Rules deciding = rules.policy().rules(who);
-    return deciding == null || deciding.onConnect(who).allowed()
+    Client identity = Objects.requireNonNull(client);
+    Rules deciding = rules.policy().rules(identity);
+    return deciding == null || deciding.onConnect(identity).allowed()
         ? PublishTracing.OTHER_POLICY
-        : PublishTracing.decided(deciding, deciding.onConnect(who), who);
+        : PublishTracing.decided(deciding, deciding.onConnect(identity), identity);
   }
 
   /// Adds the groups of a user that the store knows. This must happen on the loop: if the groups
   /// change at the same time, [#onUsersChanged] then finds this client.
-  private Client withGroups(Client who) {
-    String username = who.username();
-    return who.grant().ofStoredUser() && username != null
-        ? who.with(username, who.grant().ofUserIn(store.users().groups(username)))
-        : who;
+  private Client withGroups(Client identity) {
+    String username = identity.username();
+    return identity.grant().ofStoredUser() && username != null
+        ? identity.with(username, identity.grant().ofUserIn(store.users().groups(username)))
+        : identity;
   }
 }

@@ -98,11 +98,11 @@ final class ConnectHandler {
   }
 
   /// The unverified identity that the client claims in CONNECT.
-  static Client client(Packet.Connect said, String clientId, Peer peer) {
+  static Client client(Packet.Connect connect, String clientId, Peer peer) {
     return new Client(
         clientId,
         null,
-        said.version(),
+        connect.version(),
         peer.address(),
         peer.certificate(),
         peer.listener().name(),
@@ -146,9 +146,9 @@ final class ConnectHandler {
           ReasonCode.QOS_NOT_SUPPORTED,
           "the will's QoS is above the maximum " + settings.mqtt().maxQos());
     } else {
-      Client asking = client(connect, isUnnamed() ? assignedId() : connect.clientId(), peer);
-      trace.onRenamed(asking);
-      admission.ask(reports.attached(asking, connect), connect, peer);
+      Client unverified = client(connect, isUnnamed() ? assignedId() : connect.clientId(), peer);
+      trace.onRenamed(unverified);
+      admission.ask(reports.attached(unverified, connect), connect, peer);
     }
   }
 
@@ -174,9 +174,9 @@ final class ConnectHandler {
     return 2 * PacketEncoder.size(connect, connect.version()) + 100 * properties;
   }
 
-  private void redirect(String reference, boolean forGood) {
+  private void redirect(String reference, boolean isPermanent) {
     life.refuse(
-        forGood ? ReasonCode.SERVER_MOVED : ReasonCode.USE_ANOTHER_SERVER,
+        isPermanent ? ReasonCode.SERVER_MOVED : ReasonCode.USE_ANOTHER_SERVER,
         "served elsewhere",
         Properties.builder().add(Property.SERVER_REFERENCE, reference));
   }
@@ -217,12 +217,12 @@ final class ConnectHandler {
       life.refuse(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, problem);
       return;
     }
-    Packet.Will said = connect.will();
-    if (said == null) {
+    Packet.Will requestedWill = connect.will();
+    if (requestedWill == null) {
       takeSession(null);
       return;
     }
-    Packet.Will will = rewritten(said, client);
+    Packet.Will will = rewritten(requestedWill, client);
     if (will == null || !isForClients(will.topic())) {
       onWillVerdict(Policy.Verdict.DENY);
       return;
@@ -259,9 +259,9 @@ final class ConnectHandler {
   }
 
   /// @return null if a rule applies to the topic but cannot rewrite it
-  private Packet.@Nullable Will rewritten(Packet.Will will, Client by) {
-    Mount mount = by.mount();
-    return switch (rules.rewrites().now().ofTopic(will.topic(), by)) {
+  private Packet.@Nullable Will rewritten(Packet.Will will, Client publisher) {
+    Mount mount = publisher.mount();
+    return switch (rules.rewrites().now().ofTopic(will.topic(), publisher)) {
       case Rewrites.Outcome.Same() -> will;
       case Rewrites.Outcome.Other(String topic, int unused) ->
           Topics.levels(topic) > settings.limits().topicLevels()
@@ -280,8 +280,9 @@ final class ConnectHandler {
 
   /// Whether clients may publish to this topic.
   private static boolean isForClients(String topic) {
-    boolean misshapen = topic.startsWith(DelayedTopic.PREFIX) && DelayedTopic.parse(topic) == null;
-    return !misshapen && !Topics.isReserved(topic);
+    boolean isMalformed =
+        topic.startsWith(DelayedTopic.PREFIX) && DelayedTopic.parse(topic) == null;
+    return !isMalformed && !Topics.isReserved(topic);
   }
 
   private Packet.Connect withWill(Packet.@Nullable Will will) {
@@ -317,14 +318,16 @@ final class ConnectHandler {
     }
   }
 
-  private void onWillIntercepted(Interception.Result result, Packet.Will said) {
+  private void onWillIntercepted(Interception.Result result, Packet.Will originalWill) {
     switch (result) {
       case Interception.Failed failed -> life.closeUndecided(failed.why());
       case Interception.Refused refused -> leaveWillOut(refused.why());
       case Interception.Passed(Message message) -> {
         List<Properties.Entry> all =
             new ArrayList<>(PacketDecoder.trustedProperties(message.properties()).entries());
-        said.properties().entries().stream().filter(SessionClaim::isAboutTime).forEach(all::add);
+        originalWill.properties().entries().stream()
+            .filter(SessionClaim::isAboutTime)
+            .forEach(all::add);
         takeSession(
             new Packet.Will(
                 message.topic(),
@@ -336,9 +339,9 @@ final class ConnectHandler {
     }
   }
 
-  private void leaveWillOut(String why) {
-    LOG.debug("The will of {} is ignored: {}", connection, why);
-    trace.note("its will is ignored: " + why);
+  private void leaveWillOut(String reason) {
+    LOG.debug("The will of {} is ignored: {}", connection, reason);
+    trace.note("its will is ignored: " + reason);
     loop.counters().increment(Counter.PUBLISH_REFUSED);
     connect = withWill(null);
     takeSession(null);
@@ -364,13 +367,13 @@ final class ConnectHandler {
 
   /// The expiry that the client requests, up to the limit.
   private long expirySeconds() {
-    long asked =
+    long requestedSeconds =
         connect.version().isV5()
             ? connect.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, 0)
             : connect.cleanStart() ? 0 : Command.NEVER;
     return connection.isOfBridge()
-        ? asked
-        : Math.min(asked, settings.limits().sessionExpiry().toSeconds());
+        ? requestedSeconds
+        : Math.min(requestedSeconds, settings.limits().sessionExpiry().toSeconds());
   }
 
   void onSessionRefused(Outcome.Refused refused) {
@@ -419,10 +422,10 @@ final class ConnectHandler {
   /// The keep-alive time of the client, up to the limit. Only MQTT 5.0 can tell the client about a
   /// lower value.
   private int keepAliveSeconds() {
-    int said = connect.keepAliveSeconds();
-    int most = (int) settings.limits().keepAlive().toSeconds();
-    boolean tooLong = most > 0 && (said == 0 || said > most);
-    return tooLong && connect.version().isV5() ? most : said;
+    int requestedSeconds = connect.keepAliveSeconds();
+    int maxSeconds = (int) settings.limits().keepAlive().toSeconds();
+    boolean tooLong = maxSeconds > 0 && (requestedSeconds == 0 || requestedSeconds > maxSeconds);
+    return tooLong && connect.version().isV5() ? maxSeconds : requestedSeconds;
   }
 
   private Properties properties(Session session, int keepAliveSeconds) {
@@ -452,8 +455,9 @@ final class ConnectHandler {
     if (settings.mqtt().responseInformation() != null
         && connect.properties().intValue(Property.REQUEST_RESPONSE_INFORMATION, 0) == 1) {
       String prefix = settings.mqtt().responseInformation();
-      String own = (prefix.endsWith("/") ? prefix : prefix + "/") + session.client().ownId();
-      properties.add(Property.RESPONSE_INFORMATION, own); // [MQTT-3.1.2-28]
+      String clientPrefix =
+          (prefix.endsWith("/") ? prefix : prefix + "/") + session.client().ownId();
+      properties.add(Property.RESPONSE_INFORMATION, clientPrefix); // [MQTT-3.1.2-28]
     }
     admission.addTo(properties);
     return properties.build();

@@ -247,9 +247,9 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    boolean theirs =
+    boolean isPeerError =
         cause instanceof IOException || cause.getCause() instanceof IOException; // broken TLS
-    if (theirs) {
+    if (isPeerError) {
       LOG.debug("{} went away: {}", this, cause.toString());
     } else {
       LOG.error("{} is disconnected because of an internal error", this, cause);
@@ -315,7 +315,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
         request.run(unsuback -> answerAndReadOn(List.of(unsuback)));
       }
       case Packet.Pingreq() -> replies.send(new Packet.Pingresp());
-      case Packet.Disconnect said -> onDisconnect(session, said);
+      case Packet.Disconnect disconnect -> onDisconnect(session, disconnect);
       case Packet.Auth auth -> admission.onAuth(auth);
       case Packet.Connect unused -> throw secondConnect();
       case Packet.Subscribe p -> throw new IllegalStateException("handled by the reader: " + p);
@@ -334,15 +334,16 @@ public final class Connection extends ChannelInboundHandlerAdapter
   /// Until CONNACK is sent, the client may only send AUTH and DISCONNECT. [MQTT-3.1.2-30]
   private void onPacketBeforeConnack(byte[] array, int at, int end) throws MalformedPacket {
     Packet packet = PacketDecoder.decode(replies.version(), Sender.CLIENT, array, at, end);
-    if (packet instanceof Packet.Connect said && life.phase() == Phase.WAITING) {
-      replies.onConnect(said);
-      trace.onConnect(ConnectHandler.client(said, said.clientId(), peer()), said.username());
+    if (packet instanceof Packet.Connect connect && life.phase() == Phase.WAITING) {
+      replies.onConnect(connect);
+      trace.onConnect(
+          ConnectHandler.client(connect, connect.clientId(), peer()), connect.username());
       trace.received(array, at, end); // the client could not be traced before CONNECT
     }
     trace.tell(Direction.IN, packet, replies.version(), end - at);
     switch (packet) {
-      case Packet.Connect said when life.phase() == Phase.WAITING ->
-          life.onConnect(newOpening(said));
+      case Packet.Connect connectPacket when life.phase() == Phase.WAITING ->
+          life.onConnect(newOpening(connectPacket));
       case Packet.Connect unused -> throw secondConnect();
       case Packet.Auth auth when admission.awaitsAuth() -> admission.onAuth(auth);
       case Packet.Disconnect unused -> life.closeNow();
@@ -352,11 +353,11 @@ public final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private ConnectHandler newOpening(Packet.Connect said) {
+  private ConnectHandler newOpening(Packet.Connect connect) {
     return new ConnectHandler(
         loop,
         this,
-        said,
+        connect,
         services.settings(),
         services.rules(),
         services.store(),
@@ -365,9 +366,10 @@ public final class Connection extends ChannelInboundHandlerAdapter
         parts.connections());
   }
 
-  Session newSession(Packet.Connect said, Client client, boolean persistent, long expirySeconds) {
+  Session newSession(
+      Packet.Connect connect, Client client, boolean persistent, long expirySeconds) {
     return new Session(
-        services, parts, this, said, client, admission.tenant(), persistent, expirySeconds);
+        services, parts, this, connect, client, admission.tenant(), persistent, expirySeconds);
   }
 
   private static MalformedPacket secondConnect() { // [MQTT-3.1.0-2]
@@ -414,15 +416,15 @@ public final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private void onDisconnect(Session session, Packet.Disconnect said) throws MalformedPacket {
-    long expiry = said.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, -1);
+  private void onDisconnect(Session session, Packet.Disconnect disconnect) throws MalformedPacket {
+    long expiry = disconnect.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, -1);
     if (expiry > 0 && session.expirySeconds() == 0) {
       throw new MalformedPacket(
           ReasonCode.PROTOCOL_ERROR,
           "DISCONNECT sets a session expiry, but the session expiry in CONNECT was 0");
     }
-    long most = services.settings().limits().sessionExpiry().toSeconds();
-    life.onDisconnect(said.reason(), Math.min(expiry, most));
+    long maxExpirySeconds = services.settings().limits().sessionExpiry().toSeconds();
+    life.onDisconnect(disconnect.reason(), Math.min(expiry, maxExpirySeconds));
   }
 
   // ---- clients that break the protocol
@@ -433,7 +435,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   MalformedPacket onTooLarge(byte[] array, int at, int end, int packetBytes, int packetBytesMax) {
     PacketType type = PacketType.of(array[at] >> 4 & 15);
     Session session = life.isOpen() ? claim.session() : null;
-    String why =
+    String detail =
         "%s has %d bytes, the limit is %d (%s)"
             .formatted(
                 type,
@@ -443,7 +445,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
                     ? "a fixed limit before CONNACK"
                     : payloadSetting() + " plus 192 KiB");
     if (session == null || type != PacketType.PUBLISH) {
-      return new MalformedPacket(ReasonCode.PACKET_TOO_LARGE, why);
+      return new MalformedPacket(ReasonCode.PACKET_TOO_LARGE, detail);
     }
     PublishView view = parts.buffers().publishView();
     // If only the properties are unreadable, the layout of MQTT 3 still gives the topic.
@@ -451,9 +453,9 @@ public final class Connection extends ChannelInboundHandlerAdapter
         || PacketDecoder.publishStart(ProtocolVersion.MQTT_3_1_1, array, at, end, view)) {
       int payloadBytes = packetBytes - (view.payloadStart() - at);
       boolean isPayload = view.version() == replies.version() && payloadBytes > payloadBytesMax;
-      return session.inbound().refuseUnread(view, payloadBytes, isPayload ? null : why);
+      return session.inbound().refuseUnread(view, payloadBytes, isPayload ? null : detail);
     }
-    return session.inbound().refuseUnread(array[at], packetBytes, why);
+    return session.inbound().refuseUnread(array[at], packetBytes, detail);
   }
 
   void onMalformed(MalformedPacket e, byte[] array, int at, int end) {
@@ -568,18 +570,18 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void closeRefused(ReasonCode reason, String why) {
-    life.closeRefused(reason, why);
+  public void closeRefused(ReasonCode reason, String detail) {
+    life.closeRefused(reason, detail);
   }
 
   @Override
-  public void disconnect(ReasonCode reason, String why) {
-    life.disconnect(reason, why);
+  public void disconnect(ReasonCode reason, String detail) {
+    life.disconnect(reason, detail);
   }
 
   @Override
-  public void closeUndecided(String why) {
-    life.closeUndecided(why);
+  public void closeUndecided(String detail) {
+    life.closeUndecided(detail);
   }
 
   @Override

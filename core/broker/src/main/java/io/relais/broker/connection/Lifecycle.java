@@ -98,31 +98,31 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   // ---- connecting
 
-  void onConnect(ConnectHandler begun) {
+  void onConnect(ConnectHandler handler) {
     phase = Phase.OPENING;
-    opening = begun;
+    opening = handler;
     opening.begin();
   }
 
   /// Continues with CONNECT, unless the connection has ended.
-  void continueConnect(Consumer<ConnectHandler> then) {
+  void continueConnect(Consumer<ConnectHandler> step) {
     assert loop.inEventLoop();
     if (opening != null) {
-      then.accept(opening);
+      step.accept(opening);
     }
   }
 
   /// Like [#continueConnect], but callable from any thread.
-  void whileOpening(Consumer<ConnectHandler> then) {
-    loop.eventLoop().execute(() -> continueConnect(then));
+  void whileOpening(Consumer<ConnectHandler> step) {
+    loop.eventLoop().execute(() -> continueConnect(step));
   }
 
   /// Like [#continueConnect], but after a delay. Closing the connection cancels the task and frees
   /// its memory.
-  void continueConnectAfter(long millis, Runnable then) {
+  void continueConnectAfter(long millis, Runnable step) {
     var timer =
         loop.eventLoop()
-            .schedule(() -> continueConnect(unused -> then.run()), millis, TimeUnit.MILLISECONDS);
+            .schedule(() -> continueConnect(unused -> step.run()), millis, TimeUnit.MILLISECONDS);
     ChannelFutureListener cancel = unused -> timer.cancel(false);
     channel.closeFuture().addListener(cancel);
     timer.addListener(unused -> channel.closeFuture().removeListener(cancel));
@@ -135,38 +135,38 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   // ---- reasons to end a connection
 
-  void refuse(ReasonCode reason, @Nullable String why) {
-    refuse(reason, why, Properties.builder());
+  void refuse(ReasonCode reason, @Nullable String detail) {
+    refuse(reason, detail, Properties.builder());
   }
 
   /// Sends a negative CONNACK, if this MQTT version has one for the reason, and closes the
   /// connection. [MQTT-3.2.2-7]
-  void refuse(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
-    logRefusal(reason, why);
-    sendRefusal(reason, why, properties);
+  void refuse(ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
+    logRefusal(reason, detail);
+    sendRefusal(reason, detail, properties);
   }
 
   /// The cause goes to the log. The client only learns that its login was refused.
   void refuseLogin(Answer.Refuse refusal) {
     ReasonCode reason = refusal.reason();
-    String why = refusal.why();
+    String detail = refusal.why();
     if (refusal.isForMaintenance()) {
-      refuseForMaintenance(reason, why);
+      refuseForMaintenance(reason, detail);
       return;
     }
-    logRefusal(reason, why);
+    logRefusal(reason, detail);
     sendRefusal(
         reason,
-        reason == ReasonCode.SERVER_BUSY ? why : "the login was refused",
+        reason == ReasonCode.SERVER_BUSY ? detail : "the login was refused",
         Properties.builder());
   }
 
   /// The access rules do not let the client connect.
   ///
   /// @param rule the deciding rule, which is not revealed to the client
-  void refuseByRule(String why, String rule) {
-    logRefusal(ReasonCode.NOT_AUTHORIZED, why + ": " + rule);
-    sendRefusal(ReasonCode.NOT_AUTHORIZED, why, Properties.builder());
+  void refuseByRule(String detail, String rule) {
+    logRefusal(ReasonCode.NOT_AUTHORIZED, detail + ": " + rule);
+    sendRefusal(ReasonCode.NOT_AUTHORIZED, detail, Properties.builder());
   }
 
   /// CONNECT is malformed. The client gets no explanation, because it may not accept such a large
@@ -203,53 +203,55 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  void logDisconnect(ReasonCode reason, @Nullable String why) {
+  void logDisconnect(ReasonCode reason, @Nullable String detail) {
     Client client = connection.admission().client();
     if (client != null && phase == Phase.OPEN) {
-      reports.onDisconnecting(connection.peer(), client.clientId(), reason, why);
+      reports.onDisconnecting(connection.peer(), client.clientId(), reason, detail);
     }
   }
 
-  private void logRefusal(ReasonCode reason, @Nullable String why) {
-    logRefusal(reason, RefusalLog.cause(reason, why, null));
+  private void logRefusal(ReasonCode reason, @Nullable String detail) {
+    logRefusal(reason, RefusalLog.cause(reason, detail, null));
   }
 
   /// @param reason null: the client has left
   private void logRefusal(@Nullable ReasonCode reason, Cause cause) {
     Peer peer = connection.peer();
-    Client asking =
+    Client unverified =
         opening == null ? Client.unknown(cause.clientId(), peer.address()) : opening.asking();
     connection.trace().note(Timeline.REFUSED + cause.why());
-    devices.onRefusedLogin(asking, store.logTimeMillis(), ClientEvents.word(reason), cause.text());
-    String clientId = asking.clientId().isEmpty() ? null : asking.clientId();
+    devices.onRefusedLogin(
+        unverified, store.logTimeMillis(), ClientEvents.word(reason), cause.text());
+    String clientId = unverified.clientId().isEmpty() ? null : unverified.clientId();
     reports.onRefused(peer, reason, new Cause(cause.why(), cause.advice(), clientId));
   }
 
-  private void sendRefusal(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
-    countRefusal(reason, why);
+  private void sendRefusal(
+      ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
+    countRefusal(reason, detail);
     // Without the will, because the client was never connected.
-    if (connection.replies().refuse(reason, why, properties)) {
+    if (connection.replies().refuse(reason, detail, properties)) {
       closeAfterSending(null, Command.Parting.GOODBYE);
     } else {
       closeNow(null, Command.Parting.GOODBYE, -1);
     }
   }
 
-  private void countRefusal(ReasonCode reason, @Nullable String why) {
+  private void countRefusal(ReasonCode reason, @Nullable String detail) {
     loop.counters().increment(Counter.REFUSED_CONNECTS);
-    LOG.debug("{} is refused: {} ({})", connection, why, reason);
+    LOG.debug("{} is refused: {} ({})", connection, detail, reason);
   }
 
   /// Sends DISCONNECT, if this MQTT version has it, and closes the connection. The will is
   /// published.
-  void disconnect(ReasonCode reason, @Nullable String why) {
-    disconnect(reason, why, true);
+  void disconnect(ReasonCode reason, @Nullable String detail) {
+    disconnect(reason, detail, true);
   }
 
-  private void disconnect(ReasonCode reason, @Nullable String why, boolean sendsReason) {
-    logDisconnect(reason, why);
+  private void disconnect(ReasonCode reason, @Nullable String detail, boolean sendsReason) {
+    logDisconnect(reason, detail);
     if (phase == Phase.OPEN) {
-      reportDisconnect(reason, why, Properties.builder(), sendsReason);
+      reportDisconnect(reason, detail, Properties.builder(), sendsReason);
       closeAfterSending(reason, Command.Parting.LOST);
     } else {
       closeNow(reason, Command.Parting.LOST, -1);
@@ -258,20 +260,20 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   /// Closes the connection of an MQTT 3.x client whose message was refused, because 3.x
   /// acknowledgements cannot report an error.
-  void closeRefused(ReasonCode reason, String why) {
-    LOG.debug("{} is closed: {} ({})", connection, why, reason);
-    connection.trace().note("is disconnected: " + why);
-    logDisconnect(reason, why);
+  void closeRefused(ReasonCode reason, String detail) {
+    LOG.debug("{} is closed: {} ({})", connection, detail, reason);
+    connection.trace().note("is disconnected: " + detail);
+    logDisconnect(reason, detail);
     closeAfterSending(reason, Command.Parting.LOST);
   }
 
   /// See `ConnectionControl.closeUndecided`.
-  void closeUndecided(String why) {
+  void closeUndecided(String detail) {
     if (isOpening()) {
       loop.counters().increment(Counter.LOGINS_UNDECIDED);
-      refuse(ReasonCode.SERVER_UNAVAILABLE, why);
+      refuse(ReasonCode.SERVER_UNAVAILABLE, detail);
     } else if (isOpen()) {
-      disconnect(ReasonCode.SERVER_BUSY, why);
+      disconnect(ReasonCode.SERVER_BUSY, detail);
     }
   }
 
@@ -286,9 +288,9 @@ public final class Lifecycle implements SessionConnection.Termination {
   /// The client sent DISCONNECT.
   ///
   /// @param newExpirySeconds the new expiry of the session; -1: unchanged
-  void onDisconnect(ReasonCode said, long newExpirySeconds) {
+  void onDisconnect(ReasonCode clientReason, long newExpirySeconds) {
     connection.outbox().resume(); // send the pending responses to earlier packets
-    if (said == ReasonCode.SUCCESS) { // [MQTT-3.14.4-3]
+    if (clientReason == ReasonCode.SUCCESS) { // [MQTT-3.14.4-3]
       closeNow(ReasonCode.SUCCESS, Command.Parting.GOODBYE, newExpirySeconds);
     } else {
       closeNow(ReasonCode.DISCONNECT_WITH_WILL, Command.Parting.LOST, newExpirySeconds);
@@ -302,14 +304,14 @@ public final class Lifecycle implements SessionConnection.Termination {
       return;
     }
     Session session = connection.session();
-    boolean hearsAnswers = phase == Phase.OPEN && !reader.isCutOff();
+    boolean receivesResponses = phase == Phase.OPEN && !reader.isCutOff();
     boolean owesAcks = session != null && session.inbound().owesAcks();
-    if (hearsAnswers && (reader.isPaused() || owesAcks)) {
+    if (receivesResponses && (reader.isPaused() || owesAcks)) {
       return;
     }
     if (phase == Phase.OPEN && connection.claim().isAwaited()) {
       disconnect(ReasonCode.SESSION_TAKEN_OVER, null);
-    } else if (hearsAnswers) {
+    } else if (receivesResponses) {
       closeAfterSending(null, Command.Parting.LOST);
     } else {
       logIfLeftEarly();
@@ -341,41 +343,41 @@ public final class Lifecycle implements SessionConnection.Termination {
   /// The client has connected again. The new connection waits until this one has released the
   /// session.
   ///
-  /// @param then runs on this loop after the session has ended
+  /// @param onEnded runs on this loop after the session has ended
   @Override
-  public void yieldSession(Runnable then) {
+  public void yieldSession(Runnable onEnded) {
     assert loop.inEventLoop();
     // Read from the socket first: perhaps the old connection has already closed, and we have not
     // noticed.
-    var unused = loop.eventLoop().schedule(() -> onTakenOver(then), 0, TimeUnit.NANOSECONDS);
+    var unused = loop.eventLoop().schedule(() -> onTakenOver(onEnded), 0, TimeUnit.NANOSECONDS);
   }
 
-  private void onTakenOver(Runnable then) {
+  private void onTakenOver(Runnable onEnded) {
     PacketReader reader = connection.reader();
     if (reader.hasInputLeft() && !reader.isPausedFor(PauseReason.RATE)) {
-      connection.claim().whenEnded(then);
+      connection.claim().whenEnded(onEnded);
       reader.endInput(); // packets sent before the reconnect are still handled
       return;
     }
-    end(ReasonCode.SESSION_TAKEN_OVER, then);
+    end(ReasonCode.SESSION_TAKEN_OVER, onEnded);
   }
 
   /// Ends the connection and its session.
   ///
-  /// @param then runs on this loop after the session has ended
+  /// @param onEnded runs on this loop after the session has ended
   @Override
-  public void end(ReasonCode reason, Runnable then) {
+  public void end(ReasonCode reason, Runnable onEnded) {
     assert loop.inEventLoop();
-    connection.claim().whenEnded(then);
+    connection.claim().whenEnded(onEnded);
     if (!isOver()) {
       disconnect(reason, null);
     }
   }
 
   @Override
-  public void drop(Runnable then) {
+  public void drop(Runnable onEnded) {
     assert loop.inEventLoop();
-    connection.claim().whenEnded(then);
+    connection.claim().whenEnded(onEnded);
     closeNow();
   }
 
@@ -389,15 +391,15 @@ public final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// Like [#sendAway], with an explicit Server Reference.
-  public void sendTo(@Nullable String other, String why) {
+  public void sendTo(@Nullable String other, String detail) {
     Properties.Builder properties = Properties.builder();
     if (other != null) {
       properties.add(Property.SERVER_REFERENCE, other);
     }
     if (phase == Phase.OPEN) {
-      closeAfterRelease(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+      closeAfterRelease(ReasonCode.USE_ANOTHER_SERVER, detail, properties);
     } else if (phase == Phase.OPENING) {
-      refuseForMaintenance(ReasonCode.USE_ANOTHER_SERVER, why, properties);
+      refuseForMaintenance(ReasonCode.USE_ANOTHER_SERVER, detail, properties);
     }
   }
 
@@ -414,11 +416,11 @@ public final class Lifecycle implements SessionConnection.Termination {
   /// Closes the connection only when the store has released the session. A claim from another node
   /// that came first would count as a takeover, and publish the will.
   private void closeAfterRelease(
-      ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+      ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     Runnable close =
         () -> {
           if (phase == Phase.CLOSING) {
-            reportDisconnect(reason, why, properties, sendsMaintenanceReason());
+            reportDisconnect(reason, detail, properties, sendsMaintenanceReason());
             connection.deadlines().onEndBegan();
             finishSending();
           }
@@ -436,29 +438,33 @@ public final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// Like [#disconnect], so the will is published.
-  public void disconnectForMaintenance(ReasonCode reason, String why) {
-    disconnect(reason, why, isOpen() && sendsMaintenanceReason());
+  public void disconnectForMaintenance(ReasonCode reason, String detail) {
+    disconnect(reason, detail, isOpen() && sendsMaintenanceReason());
   }
 
   private void reportDisconnect(
-      ReasonCode reason, @Nullable String why, Properties.Builder properties, boolean sendsReason) {
+      ReasonCode reason,
+      @Nullable String detail,
+      Properties.Builder properties,
+      boolean sendsReason) {
     if (sendsReason) {
-      connection.replies().disconnect(reason, why, properties);
-    } else if (why != null) {
-      connection.trace().note("is disconnected: " + why);
+      connection.replies().disconnect(reason, detail, properties);
+    } else if (detail != null) {
+      connection.trace().note("is disconnected: " + detail);
     }
   }
 
-  void refuseForMaintenance(ReasonCode reason, String why) {
-    refuseForMaintenance(reason, why, Properties.builder());
+  void refuseForMaintenance(ReasonCode reason, String detail) {
+    refuseForMaintenance(reason, detail, Properties.builder());
   }
 
-  private void refuseForMaintenance(ReasonCode reason, String why, Properties.Builder properties) {
-    logRefusal(reason, why);
+  private void refuseForMaintenance(
+      ReasonCode reason, String detail, Properties.Builder properties) {
+    logRefusal(reason, detail);
     if (sendsMaintenanceReason()) {
-      sendRefusal(reason, why, properties);
+      sendRefusal(reason, detail, properties);
     } else {
-      countRefusal(reason, why);
+      countRefusal(reason, detail);
       closeNow(null, Command.Parting.GOODBYE, -1);
     }
   }
@@ -491,9 +497,9 @@ public final class Lifecycle implements SessionConnection.Termination {
       loop.counters().increment(Counter.SESSIONS_TAKEN_OVER);
     }
     if (wasOpen && session != null) {
-      String word = ClientEvents.word(reason);
-      connection.trace().note("ended: " + word);
-      session.onLeft(devices, store.logTimeMillis(), word);
+      String reasonName = ClientEvents.word(reason);
+      connection.trace().note("ended: " + reasonName);
+      session.onLeft(devices, store.logTimeMillis(), reasonName);
       reports.onDisconnected(loop, session.client(), reason);
     }
     connection.claim().end(parting, newExpirySeconds);

@@ -48,15 +48,15 @@ final class Login {
   ///
   /// @param certificateName the user name from the client's certificate; null: the certificate does
   ///   not supply the user name
-  void begin(Client asking, Packet.Connect said, @Nullable String certificateName) {
-    givenName = said.username();
-    method = said.properties().string(Property.AUTHENTICATION_METHOD);
+  void begin(Client unverified, Packet.Connect connect, @Nullable String certificateName) {
+    givenName = connect.username();
+    method = connect.properties().string(Property.AUTHENTICATION_METHOD);
     if (method != null) {
-      if (authentication.isOpening(asking.listener())) { // it may be about to get this method
+      if (authentication.isOpening(unverified.listener())) { // it may be about to get this method
         admission().refuseLogin(Answer.LISTENER_OPENING);
         return;
       }
-      exchange = authentication.begin(method, asking.withUsername(certificateName));
+      exchange = authentication.begin(method, unverified.withUsername(certificateName));
       if (exchange == null) { // [MQTT-4.12.0-1]
         admission()
             .refuseLogin(
@@ -64,30 +64,30 @@ final class Login {
                 "the authentication method is not configured");
         return;
       }
-      step(exchange, said.properties().binary(Property.AUTHENTICATION_DATA));
+      step(exchange, connect.properties().binary(Property.AUTHENTICATION_DATA));
       return;
     }
     connection.reader().pause(PauseReason.ANSWER);
     if (certificateName != null) {
-      admission().onLoggedIn(asking.withUsername(certificateName));
+      admission().onLoggedIn(unverified.withUsername(certificateName));
       return;
     }
-    ask(asking, said);
+    ask(unverified, connect);
   }
 
-  private void ask(Client asking, Packet.Connect said) {
+  private void ask(Client unverified, Packet.Connect connect) {
     // Many tools send empty fields where the user has entered nothing.
-    String username = "".equals(said.username()) ? null : said.username();
-    byte[] password = said.password();
+    String username = "".equals(connect.username()) ? null : connect.username();
+    byte[] password = connect.password();
     boolean isAnonymous = username == null && (password == null || password.length == 0);
     authentication.authenticate(
-        asking,
+        unverified,
         username,
         isAnonymous ? null : password,
         new Reply() {
           @Override
           public void accept(Answer answer) {
-            onLoop(() -> onAnswer(asking, said, answer));
+            onLoop(() -> onAnswer(unverified, connect, answer));
           }
 
           @Override
@@ -109,16 +109,16 @@ final class Login {
     }
   }
 
-  private void onAnswer(Client asking, Packet.Connect said, Answer answer) {
+  private void onAnswer(Client unverified, Packet.Connect connect, Answer answer) {
     if (!connection.life().isOpening()) {
       loop.counters().increment(Counter.LOGINS_ABANDONED);
       return;
     }
     switch (answer) {
       case Answer.Accept(String username, Grant grant) ->
-          admission().onLoggedIn(asking.with(username, grant));
+          admission().onLoggedIn(unverified.with(username, grant));
       case Answer.Refuse refuse when refuse == Answer.NO_ROOM && mayWait() ->
-          retry(() -> ask(asking, said));
+          retry(() -> ask(unverified, connect));
       case Answer.Refuse refuse -> admission().refuseLogin(refuse);
       case Answer.Abstain() ->
           throw new IllegalStateException("The chain of authentication always decides");
@@ -134,21 +134,21 @@ final class Login {
   }
 
   /// Retries after a random delay, so that clients that connected together do not retry together.
-  private void retry(Runnable question) {
+  private void retry(Runnable attempt) {
     long millis = ThreadLocalRandom.current().nextLong(RETRY_MILLIS_MAX / 10, RETRY_MILLIS_MAX);
-    connection.life().continueConnectAfter(millis, question);
+    connection.life().continueConnectAfter(millis, attempt);
   }
 
-  private void step(Exchange with, byte @Nullable [] data) {
+  private void step(Exchange currentExchange, byte @Nullable [] data) {
     thinking = true;
-    with.step(
+    currentExchange.step(
         data,
         next ->
             onLoop(
                 () -> {
                   boolean isSmall = data == null || data.length <= RETRIED_BYTES_MAX;
                   if (isSmall && next == Step.NO_ROOM && mayWait()) {
-                    retry(() -> step(with, data));
+                    retry(() -> step(currentExchange, data));
                   } else {
                     onStep(next);
                   }
@@ -180,12 +180,12 @@ final class Login {
           connection.replies().answer(auth(ReasonCode.SUCCESS, data));
         }
       }
-      case Step.Refuse(ReasonCode reason, String why) -> {
+      case Step.Refuse(ReasonCode reason, String detail) -> {
         exchange = null;
         if (life.isOpening()) {
-          admission().refuseLogin(reason, why); // [MQTT-4.12.0-4]
+          admission().refuseLogin(reason, detail); // [MQTT-4.12.0-4]
         } else { // [MQTT-4.12.1-2]
-          admission().refuseReauthentication(reason, why);
+          admission().refuseReauthentication(reason, detail);
         }
       }
     }
@@ -235,8 +235,8 @@ final class Login {
   }
 
   private void checkMethod(Packet.Auth auth) throws MalformedPacket {
-    String said = auth.properties().string(Property.AUTHENTICATION_METHOD);
-    if (!Objects.equals(method, said)) { // [MQTT-4.12.0-5] [MQTT-4.12.1-1]
+    String authMethod = auth.properties().string(Property.AUTHENTICATION_METHOD);
+    if (!Objects.equals(method, authMethod)) { // [MQTT-4.12.0-5] [MQTT-4.12.1-1]
       throw new MalformedPacket(
           ReasonCode.PROTOCOL_ERROR, "AUTH has a different authentication method than CONNECT");
     }

@@ -16,10 +16,10 @@ public final class LoopConnections {
   private final AtomicInteger ofNode;
   private final Set<Connection> connections = new HashSet<>();
 
-  /// @param ofNode counts the connections of all loops
-  LoopConnections(Loop loop, AtomicInteger ofNode) {
+  /// @param nodeCount counts the connections of all loops
+  LoopConnections(Loop loop, AtomicInteger nodeCount) {
     this.loop = loop;
-    this.ofNode = ofNode;
+    this.ofNode = nodeCount;
   }
 
   void add(Connection connection) {

@@ -77,8 +77,8 @@ public record LoopParts(
   }
 
   /// The share of one loop in a limit of the node, rounded up.
-  private static int share(int ofNode, int parts) {
-    return (ofNode + parts - 1) / parts;
+  private static int share(int nodeLimit, int parts) {
+    return (nodeLimit + parts - 1) / parts;
   }
 
   /// Called once, before there are connections.

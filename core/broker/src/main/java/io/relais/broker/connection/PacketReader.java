@@ -96,16 +96,16 @@ final class PacketReader {
       stopSocket();
     }
     byte[] array = buffers.input();
-    int kept = unfinished.length();
-    int all = kept + n;
+    int bufferedBytes = unfinished.length();
+    int all = bufferedBytes + n;
     if (pauses != 0 || handling || all > array.length || !unfinished.isEnough(all)) {
       if (unfinished.append(in, n) && pauses == 0 && !handling) {
         handleUnfinished();
       }
       return;
     }
-    System.arraycopy(unfinished.array(), 0, array, 0, kept);
-    in.readBytes(array, kept, n);
+    System.arraycopy(unfinished.array(), 0, array, 0, bufferedBytes);
+    in.readBytes(array, bufferedBytes, n);
     handle(array, all);
   }
 
@@ -206,7 +206,7 @@ final class PacketReader {
               && request.canJoin(following)
           ? length
           : 0;
-    } catch (MalformedPacket reportedInItsTurn) {
+    } catch (MalformedPacket reportedLater) {
       return 0;
     }
   }
@@ -325,12 +325,12 @@ final class PacketReader {
 
   // ---- rate limits
 
-  /// @param by null: no limits
-  void limitBy(@Nullable Throttle by) {
+  /// @param newThrottle null: no limits
+  void limitBy(@Nullable Throttle newThrottle) {
     if (throttle != null) {
       throttle.release(loop.nowMillis());
     }
-    throttle = by;
+    throttle = newThrottle;
   }
 
   /// Counts one more filter in a SUBSCRIBE, and says whether the limits allow it.
@@ -383,10 +383,10 @@ final class PacketReader {
     end(Source.CUT_OFF);
   }
 
-  private void end(Source how) {
+  private void end(Source newSource) {
     boolean wasOpen = source == Source.OPEN;
     if (source != Source.CUT_OFF) {
-      source = how;
+      source = newSource;
     }
     if (wasOpen) {
       loop.updateTime();

@@ -42,9 +42,9 @@ final class Replies {
     return version;
   }
 
-  void onConnect(Packet.Connect said) {
-    Properties properties = said.properties();
-    version = said.version();
+  void onConnect(Packet.Connect connect) {
+    Properties properties = connect.properties();
+    version = connect.version();
     packetBytesMax =
         (int)
             Math.min(
@@ -70,34 +70,34 @@ final class Replies {
 
   /// Refuses a client with a CONNACK.
   ///
-  /// @param why null: no explanation
+  /// @param detail null: no explanation
   /// @return false if this MQTT version has no CONNACK for the reason
-  boolean refuse(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+  boolean refuse(ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     if (!version.isV5()) {
-      if (why != null) {
-        trace.note("refused: " + why); // a 3.x CONNACK has no reason string
+      if (detail != null) {
+        trace.note("refused: " + detail); // a 3.x CONNACK has no reason string
       }
       return reason.connackCodeV3() > 0
           && answer(new Packet.Connack(false, reason, Properties.NONE));
     }
-    if (why != null) {
-      properties.add(Property.REASON_STRING, why);
+    if (detail != null) {
+      properties.add(Property.REASON_STRING, detail);
     }
     return reason.mayStandIn(PacketType.CONNACK)
         && answer(new Packet.Connack(false, reason, properties.build()));
   }
 
   /// Sends DISCONNECT, if this MQTT version has it.
-  void disconnect(ReasonCode reason, @Nullable String why, Properties.Builder properties) {
+  void disconnect(ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     // DISCONNECT has no reason code for a ban.
-    ReasonCode said = reason == ReasonCode.BANNED ? ReasonCode.ADMINISTRATIVE_ACTION : reason;
-    if (version.isV5() && said.mayStandIn(PacketType.DISCONNECT)) {
-      if (why != null) {
-        properties.add(Property.REASON_STRING, why);
+    ReasonCode sentReason = reason == ReasonCode.BANNED ? ReasonCode.ADMINISTRATIVE_ACTION : reason;
+    if (version.isV5() && sentReason.mayStandIn(PacketType.DISCONNECT)) {
+      if (detail != null) {
+        properties.add(Property.REASON_STRING, detail);
       }
-      answer(new Packet.Disconnect(said, properties.build()));
-    } else if (why != null) {
-      trace.note("is disconnected: " + why);
+      answer(new Packet.Disconnect(sentReason, properties.build()));
+    } else if (detail != null) {
+      trace.note("is disconnected: " + detail);
     }
   }
 
@@ -177,13 +177,13 @@ final class Replies {
   }
 
   private static Properties stripped(Properties properties) {
-    List<Properties.Entry> kept =
+    List<Properties.Entry> remaining =
         properties.entries().stream()
             .filter(
                 e ->
                     e.property() != Property.REASON_STRING
                         && e.property() != Property.USER_PROPERTY)
             .toList();
-    return Properties.of(kept);
+    return Properties.of(remaining);
   }
 }

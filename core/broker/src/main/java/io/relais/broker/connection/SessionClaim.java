@@ -67,73 +67,75 @@ final class SessionClaim {
 
   /// Claims a session. Then calls [ConnectHandler#onSession] or [ConnectHandler#onSessionRefused],
   /// unless the connection ends first.
-  void take(Session wanted, Packet.Connect said, ConnectHandler connectHandler) {
-    session = wanted;
+  void take(Session newSession, Packet.Connect connect, ConnectHandler connectHandler) {
+    session = newSession;
     stage = Stage.TAKING;
-    Session there = sessionRegistry.put(wanted);
+    Session previous = sessionRegistry.put(newSession);
     Runnable next =
         () ->
-            remote.afterRelease(wanted.clientId(), loop, () -> claim(wanted, said, connectHandler));
-    if (there == null) {
+            remote.afterRelease(
+                newSession.clientId(), loop, () -> claim(newSession, connect, connectHandler));
+    if (previous == null) {
       next.run();
       return;
     }
-    Runnable then = () -> loop.eventLoop().execute(next);
-    there
+    Runnable onReleased = () -> loop.eventLoop().execute(next);
+    previous
         .loop()
         .eventLoop()
-        .execute(() -> there.connection().life().yieldSession(then)); // [MQTT-3.1.4-3]
+        .execute(() -> previous.connection().life().yieldSession(onReleased)); // [MQTT-3.1.4-3]
   }
 
-  private void claim(Session wanted, Packet.Connect said, ConnectHandler connectHandler) {
+  private void claim(Session newSession, Packet.Connect connect, ConnectHandler connectHandler) {
     if (stage == Stage.GIVEN_UP) {
       letGo(-1);
       return;
     }
-    Packet.Will will = said.will();
+    Packet.Will will = connect.will();
     boolean isStored =
-        wanted.isPersistent()
+        newSession.isPersistent()
             || will != null
             || store.isShared() // the client may be connected to another node
-            || store.hasSession(wanted.clientId());
+            || store.hasSession(newSession.clientId());
     if (!isStored) {
       stage = Stage.HELD;
-      wanted.open();
-      connectHandler.onSession(wanted, false);
+      newSession.open();
+      connectHandler.onSession(newSession, false);
       return;
     }
     loop.lane()
         .submit(
             new Command.Claim(
-                wanted.clientId(),
+                newSession.clientId(),
                 store.node(),
                 store.incarnation(),
-                said.cleanStart(),
-                wanted.isPersistent(),
-                wanted.expirySeconds(),
-                wanted.outbound().flow().windowMax(),
-                will == null ? null : stored(will, wanted.clientId()),
-                wanted.outbound().wantsSeparateCopies() && store.format() >= ClusterFormats.FOURTH),
-            outcome -> onAnswer(outcome, wanted, connectHandler));
+                connect.cleanStart(),
+                newSession.isPersistent(),
+                newSession.expirySeconds(),
+                newSession.outbound().flow().windowMax(),
+                will == null ? null : stored(will, newSession.clientId()),
+                newSession.outbound().wantsSeparateCopies()
+                    && store.format() >= ClusterFormats.FOURTH),
+            outcome -> onAnswer(outcome, newSession, connectHandler));
   }
 
   /// A resumed session opens only after the policies have seen its subscriptions.
-  private void onAnswer(Outcome outcome, Session wanted, ConnectHandler connectHandler) {
+  private void onAnswer(Outcome outcome, Session newSession, ConnectHandler connectHandler) {
     if (stage == Stage.TAKING
         && outcome instanceof Outcome.Claimed claimed
         && claimed.sessionPresent()) {
-      afterReview = () -> onClaimed(outcome, wanted, connectHandler);
-      wanted.review(claimed, this::endReview);
+      afterReview = () -> onClaimed(outcome, newSession, connectHandler);
+      newSession.review(claimed, this::endReview);
     } else {
-      onClaimed(outcome, wanted, connectHandler);
+      onClaimed(outcome, newSession, connectHandler);
     }
   }
 
   private void endReview() {
-    Runnable then = afterReview;
+    Runnable continuation = afterReview;
     afterReview = null;
-    if (then != null) {
-      then.run();
+    if (continuation != null) {
+      continuation.run();
     }
   }
 
@@ -164,9 +166,9 @@ final class SessionClaim {
         || entry.property() == Property.MESSAGE_EXPIRY_INTERVAL;
   }
 
-  private void onClaimed(Outcome outcome, Session wanted, ConnectHandler connectHandler) {
+  private void onClaimed(Outcome outcome, Session newSession, ConnectHandler connectHandler) {
     if (outcome instanceof Outcome.Claimed claimed) {
-      wanted.open(claimed);
+      newSession.open(claimed);
     }
     if (stage == Stage.GIVEN_UP) {
       // The client was never accepted, so its will is discarded. But if the claim dropped an
@@ -179,7 +181,8 @@ final class SessionClaim {
     }
     stage = Stage.HELD;
     switch (outcome) {
-      case Outcome.Claimed claimed -> connectHandler.onSession(wanted, claimed.sessionPresent());
+      case Outcome.Claimed claimed ->
+          connectHandler.onSession(newSession, claimed.sessionPresent());
       case Outcome.Refused refused -> connectHandler.onSessionRefused(refused);
       default -> throw new IllegalStateException("Claim came to " + outcome);
     }
@@ -192,23 +195,23 @@ final class SessionClaim {
     return !waiting.isEmpty();
   }
 
-  /// @param then runs on this loop after the session has ended
-  void whenEnded(Runnable then) {
+  /// @param callback runs on this loop after the session has ended
+  void whenEnded(Runnable callback) {
     if (stage == Stage.ENDED) {
-      then.run();
+      callback.run();
       return;
     }
     if (waiting.isEmpty()) {
       waiting = new ArrayList<>(1);
     }
-    waiting.add(then);
+    waiting.add(callback);
   }
 
   /// Releases the session, because the connection has ended.
   ///
   /// @param newExpirySeconds the new expiry of the session; -1: unchanged
-  void end(Command.Parting how, long newExpirySeconds) {
-    parting = how;
+  void end(Command.Parting newParting, long newExpirySeconds) {
+    parting = newParting;
     if (stage == Stage.TAKING) {
       stage = Stage.GIVEN_UP;
       endReview();

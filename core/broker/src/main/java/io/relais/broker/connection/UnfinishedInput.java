@@ -63,10 +63,11 @@ final class UnfinishedInput implements HeldMemory.Holder {
     }
     int all = length + n;
     if (all > array.length) {
-      boolean jumps = all < needs && needs / 4 <= all;
-      int wanted = jumps ? needs + BEHIND_BYTES : Math.min(2 * length, 1 << 28);
-      int size = Math.max(all, wanted);
-      byte[] larger = jumps ? buffers.borrowClosely(size) : buffers.borrow(size);
+      boolean reservesWholePacket = all < needs && needs / 4 <= all;
+      int preferredSize =
+          reservesWholePacket ? needs + BEHIND_BYTES : Math.min(2 * length, 1 << 28);
+      int size = Math.max(all, preferredSize);
+      byte[] larger = reservesWholePacket ? buffers.borrowClosely(size) : buffers.borrow(size);
       System.arraycopy(array, 0, larger, 0, length);
       if (!replace(larger)) {
         return false;
@@ -110,20 +111,20 @@ final class UnfinishedInput implements HeldMemory.Holder {
     return true;
   }
 
-  private boolean replace(byte[] by) {
-    if (!hold(by.length)) {
-      buffers.giveBack(by);
+  private boolean replace(byte[] replacement) {
+    if (!hold(replacement.length)) {
+      buffers.giveBack(replacement);
       return false;
     }
     if (array.length > 0) {
       buffers.giveBack(array);
     }
-    array = by;
+    array = replacement;
     return true;
   }
 
-  private boolean hold(int ofArray) {
-    long bytes = (long) ofArray + besides;
+  private boolean hold(int arrayBytes) {
+    long bytes = (long) arrayBytes + besides;
     if (bytes <= FREE_BYTES) {
       release();
       return true;

@@ -72,11 +72,11 @@ public final class AccessRules {
   /// Applies the rules of a new configuration, see [#begin].
   public synchronized void change(
       Rules configured,
-      @Nullable String nowFrom,
+      @Nullable String newOrigin,
       UnaryOperator<List<io.relais.broker.access.Rule>> restriction) {
     this.restriction = restriction;
-    Rules next = nowFrom == null ? new Rules(stored()) : configured;
-    origin = nowFrom;
+    Rules next = newOrigin == null ? new Rules(stored()) : configured;
+    origin = newOrigin;
     if (!next.rules().equals(written.rules())
         || !restriction.apply(next.rules()).equals(inForce.rules())) {
       apply(next);
@@ -117,17 +117,17 @@ public final class AccessRules {
 
   /// @throws Failure with the field that is wrong, or the place where the configuration contains
   ///   rules
-  public synchronized void set(List<Rule> wanted) {
-    BrokerAnswers.found(broker.submit(setting(wanted)));
-    apply(new Rules(parse(wanted)));
+  public synchronized void set(List<Rule> newRules) {
+    BrokerAnswers.found(broker.submit(setting(newRules)));
+    apply(new Rules(parse(newRules)));
   }
 
   /// Checks rules for a caller that submits the command, and then calls [#refresh].
-  public synchronized Command setting(List<Rule> wanted) {
+  public synchronized Command setting(List<Rule> newRules) {
     if (origin != null) {
       throw ApiException.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));
     }
-    return storing(wanted);
+    return storing(newRules);
   }
 
   /// Whether the configuration has the rules, so that those in the store do not count.
@@ -166,26 +166,26 @@ public final class AccessRules {
   }
 
   /// @throws Failure with the field that is wrong
-  public static List<io.relais.broker.access.Rule> parse(List<Rule> wanted) {
-    return parse(wanted, true);
+  public static List<io.relais.broker.access.Rule> parse(List<Rule> apiRules) {
+    return parse(apiRules, true);
   }
 
   /// @param areNew false: they are stored, and the version before may have allowed more filters
-  private static List<io.relais.broker.access.Rule> parse(List<Rule> wanted, boolean areNew) {
+  private static List<io.relais.broker.access.Rule> parse(List<Rule> apiRules, boolean areNew) {
     var check = new FieldCheck();
     check.require(
-        wanted.size() <= RULES_MAX,
+        apiRules.size() <= RULES_MAX,
         "",
-        "there are %d rules, but the limit is %d".formatted(wanted.size(), RULES_MAX));
+        "there are %d rules, but the limit is %d".formatted(apiRules.size(), RULES_MAX));
     List<io.relais.broker.access.Rule> rules = new ArrayList<>();
-    for (int i = 0; i < wanted.size(); i++) {
-      Rule one = wanted.get(i);
+    for (int i = 0; i < apiRules.size(); i++) {
+      Rule rule = apiRules.get(i);
       String at = "[" + i + "]";
-      if (one == null) {
+      if (rule == null) {
         check.require(false, at, "is null");
         continue;
       }
-      rules.add(parse(one, areNew, at + ".", check));
+      rules.add(parse(rule, areNew, at + ".", check));
     }
     check.throwIfAny();
     return rules;
@@ -202,7 +202,7 @@ public final class AccessRules {
     boolean known = List.of("publish", "subscribe", "all", "connect").contains(action);
     check.require(
         known, at + "action", "is '" + action + "' and must be publish, subscribe, all or connect");
-    var about =
+    var parsedAction =
         switch (action) {
           case "publish" -> io.relais.broker.access.Rule.Action.PUBLISH;
           case "subscribe" -> io.relais.broker.access.Rule.Action.SUBSCRIBE;
@@ -211,11 +211,13 @@ public final class AccessRules {
         };
     if (isNew) {
       check.none(
-          at + "filter", io.relais.broker.access.Rule.problemWithFilter(about, rule.filter()));
+          at + "filter",
+          io.relais.broker.access.Rule.problemWithFilter(parsedAction, rule.filter()));
     }
     check.none(
-        at + "clientId", io.relais.broker.access.Rule.problemWithClientId(about, rule.clientId()));
-    boolean isAboutMessages = about != io.relais.broker.access.Rule.Action.CONNECT;
+        at + "clientId",
+        io.relais.broker.access.Rule.problemWithClientId(parsedAction, rule.clientId()));
+    boolean isAboutMessages = parsedAction != io.relais.broker.access.Rule.Action.CONNECT;
     boolean ofAnyQos = rule.maxQos() == null || rule.maxQos() == 2;
     check.require(isAboutMessages || ofAnyQos, at + "maxQos", OF_MESSAGES);
     check.require(isAboutMessages || rule.retain() == null, at + "retain", OF_MESSAGES);
@@ -229,7 +231,7 @@ public final class AccessRules {
         effect.equals("allow")
             ? io.relais.broker.access.Rule.Effect.ALLOW
             : io.relais.broker.access.Rule.Effect.DENY,
-        about,
+        parsedAction,
         rule.filter() == null ? "" : rule.filter(),
         rule.username(),
         rule.clientId(),

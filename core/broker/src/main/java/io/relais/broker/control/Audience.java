@@ -36,18 +36,18 @@ public record Audience(
         BrokerAnswers.await(broker.subscriptions().withoutPermission(ids, topic));
     Set<String> stalled = BrokerAnswers.await(broker.subscriptions().stalled(ids));
     List<Subscriber> sessions = new ArrayList<>();
-    for (Recipients.Recipient one : found.sessions()) {
+    for (Recipients.Recipient recipient : found.sessions()) {
       List<Match> matches =
-          one.subscriptions().stream()
+          recipient.subscriptions().stream()
               .map(s -> new Match(s.filter().text(), s.qos(), s.noLocal()))
               .toList();
       sessions.add(
           new Subscriber(
-              one.clientId(),
+              recipient.clientId(),
               matches,
-              one.connected(),
-              heldBack.contains(one.clientId()),
-              stalled.contains(one.clientId())));
+              recipient.connected(),
+              heldBack.contains(recipient.clientId()),
+              stalled.contains(recipient.clientId())));
     }
     return new Audience(
         sessions,

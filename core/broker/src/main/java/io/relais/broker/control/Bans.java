@@ -86,23 +86,23 @@ public final class Bans implements AutoCloseable {
   /// Applies the stored bans, which other nodes change too. If two nodes have banned the same
   /// client, the ban that ends last applies.
   private synchronized void refresh() {
-    NavigableSet<String> kept = shelf.ids();
-    boolean fewer = entries.values().removeIf(entry -> !kept.contains(entry.id));
+    NavigableSet<String> storedIds = shelf.ids();
+    boolean anyRemoved = entries.values().removeIf(entry -> !storedIds.contains(entry.id));
     var known = new HashSet<String>();
     entries.values().forEach(entry -> known.add(entry.id));
     List<io.relais.broker.access.Ban> added = new ArrayList<>();
-    for (String id : kept) {
+    for (String id : storedIds) {
       Ban stored = known.contains(id) ? null : shelf.get(id);
       if (stored != null) {
         var ban = parse(stored, times.endMillis(stored));
-        Entry there = entries.get(Name.of(ban));
-        if (there == null || there.ban.untilMillis() < ban.untilMillis()) {
+        Entry existing = entries.get(Name.of(ban));
+        if (existing == null || existing.ban.untilMillis() < ban.untilMillis()) {
           entries.put(Name.of(ban), entry(id, ban, stored));
           added.add(ban);
         }
       }
     }
-    if (fewer || !added.isEmpty()) {
+    if (anyRemoved || !added.isEmpty()) {
       putInForce(added);
     }
   }
@@ -129,9 +129,9 @@ public final class Bans implements AutoCloseable {
     return new Entry(id, ban, times.keptUntilMillis(stored, broker.store().logTimeMillis()));
   }
 
-  private static io.relais.broker.access.Ban parse(Ban told, long endMillis) {
-    BanKind kind = told.kind();
-    String value = told.value();
+  private static io.relais.broker.access.Ban parse(Ban apiBan, long endMillis) {
+    BanKind kind = apiBan.kind();
+    String value = apiBan.value();
     if (kind == null || value == null) {
       throw ApiException.invalid(kind == null ? "kind" : "value", "is missing");
     }
@@ -175,11 +175,11 @@ public final class Bans implements AutoCloseable {
   public synchronized Ban add(Ban given, String by) {
     long now = broker.store().logTimeMillis();
     var ban = parse(given, times.endMillis(given));
-    Entry there = entries.get(Name.of(ban));
-    if (there != null && !there.isOver(now)) {
+    Entry existing = entries.get(Name.of(ban));
+    if (existing != null && !existing.isOver(now)) {
       throw ApiException.conflict(
           "The %s '%s' is already banned, by %s"
-              .formatted(ban.kind().label(), ban.value(), there.id()));
+              .formatted(ban.kind().label(), ban.value(), existing.id()));
     }
     if (isFull(now)) {
       throw ApiException.conflict("There are %d bans, which is the limit".formatted(BANS_MAX));
@@ -188,11 +188,11 @@ public final class Bans implements AutoCloseable {
       throw ApiException.conflict(
           "There are %d range and pattern bans, which is the limit".formatted(COMPARED_MAX));
     }
-    Ban made = make(ban, given.reason(), given.until(), by, now);
-    shelf.put(String.valueOf(made.id()), made);
-    enter(ban, made);
+    Ban created = make(ban, given.reason(), given.until(), by, now);
+    shelf.put(String.valueOf(created.id()), created);
+    enter(ban, created);
     putInForce(List.of(ban));
-    return times.inCalendarTime(made);
+    return times.inCalendarTime(created);
   }
 
   private boolean isFull(long now) {
@@ -223,8 +223,8 @@ public final class Bans implements AutoCloseable {
     return new Ban(ids.next(now), kind, ban.value(), reason, Instant.ofEpochMilli(now), until, by);
   }
 
-  private void enter(io.relais.broker.access.Ban ban, Ban made) {
-    Entry over = entries.put(Name.of(ban), entry(String.valueOf(made.id()), ban, made));
+  private void enter(io.relais.broker.access.Ban ban, Ban stored) {
+    Entry over = entries.put(Name.of(ban), entry(String.valueOf(stored.id()), ban, stored));
     if (over != null) {
       shelf.drop(over.id());
     }
@@ -247,14 +247,14 @@ public final class Bans implements AutoCloseable {
     try {
       long sweptNanos = System.nanoTime();
       while (true) {
-        List<Found> some = new ArrayList<>();
+        List<Found> batch = new ArrayList<>();
         Found first = found.poll(SWEEP_SECONDS, TimeUnit.SECONDS);
         if (first != null) {
-          some.add(first);
-          found.drainTo(some);
+          batch.add(first);
+          found.drainTo(batch);
         }
         try {
-          banFlapping(some);
+          banFlapping(batch);
           if (System.nanoTime() - sweptNanos >= TimeUnit.SECONDS.toNanos(SWEEP_SECONDS)) {
             sweptNanos = System.nanoTime();
             sweep();
@@ -269,33 +269,33 @@ public final class Bans implements AutoCloseable {
   }
 
   /// Applies the bans before they are stored, because they should take effect quickly.
-  private synchronized void banFlapping(List<Found> some) {
+  private synchronized void banFlapping(List<Found> batch) {
     long now = broker.store().logTimeMillis();
     List<io.relais.broker.access.Ban> added = new ArrayList<>();
-    Map<String, Ban> made = new LinkedHashMap<>();
-    for (Found one : some) {
-      long until = now + one.time.toMillis();
+    Map<String, Ban> created = new LinkedHashMap<>();
+    for (Found flapping : batch) {
+      long until = now + flapping.time.toMillis();
       var ban =
           new io.relais.broker.access.Ban(
-              io.relais.broker.access.Ban.Kind.CLIENT, one.clientId, until);
-      Entry there = entries.get(Name.of(ban));
-      if (there != null && !there.isOver(now) || isFull(now)) {
+              io.relais.broker.access.Ban.Kind.CLIENT, flapping.clientId, until);
+      Entry existing = entries.get(Name.of(ban));
+      if (existing != null && !existing.isOver(now) || isFull(now)) {
         continue;
       }
-      Ban told =
+      Ban stored =
           make(
               ban,
               BanTimes.FLAPPING_REASON,
               Instant.ofEpochMilli(until),
               BanTimes.BY_FLAPPING,
               now);
-      enter(ban, told);
+      enter(ban, stored);
       added.add(ban);
-      made.put(String.valueOf(told.id()), told);
+      created.put(String.valueOf(stored.id()), stored);
     }
     if (!added.isEmpty()) {
       putInForce(added);
-      shelf.putAll(made);
+      shelf.putAll(created);
     }
   }
 

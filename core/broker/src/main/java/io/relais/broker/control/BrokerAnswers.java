@@ -16,9 +16,9 @@ public final class BrokerAnswers {
 
   private BrokerAnswers() {}
 
-  public static <T extends @Nullable Object> T await(CompletableFuture<T> answer) {
+  public static <T extends @Nullable Object> T await(CompletableFuture<T> response) {
     try {
-      return answer.get(WAIT_SECONDS, TimeUnit.SECONDS);
+      return response.get(WAIT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       throw ApiException.unavailable(
           "The broker did not respond within "
@@ -29,11 +29,11 @@ public final class BrokerAnswers {
       throw ApiException.unavailable("The node is stopping");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof Administration.Refused refused) {
-        String why = String.valueOf(refused.getMessage());
+        String message = String.valueOf(refused.getMessage());
         throw switch (refused.reason()) {
-          case TOPIC_NAME_INVALID -> ApiException.invalid("topic", why);
-          case NOT_AUTHORIZED -> ApiException.forbidden(why);
-          default -> ApiException.unavailable(why);
+          case TOPIC_NAME_INVALID -> ApiException.invalid("topic", message);
+          case NOT_AUTHORIZED -> ApiException.forbidden(message);
+          default -> ApiException.unavailable(message);
         };
       }
       throw new IllegalStateException("The broker failed to respond", e.getCause());
@@ -41,8 +41,8 @@ public final class BrokerAnswers {
   }
 
   /// @return whether the object of the command existed
-  public static boolean found(CompletableFuture<Outcome> answer) {
-    return switch (await(answer)) {
+  public static boolean found(CompletableFuture<Outcome> response) {
+    return switch (await(response)) {
       case Outcome.Found(boolean found) -> found;
       case Outcome.Refused refused ->
           throw refused.reason() == ReasonCode.QUOTA_EXCEEDED

@@ -102,18 +102,18 @@ public final class DocumentCollection<T> {
 
   /// Stores all documents together, so they need only one sync.
   public void putAll(Map<String, T> contents) {
-    List<CompletableFuture<Outcome>> answers = new ArrayList<>();
+    List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
     contents.forEach(
         (id, content) ->
-            answers.add(
+            outcomes.add(
                 store.submit(new Command.PutDocument(collection, id, false, write(content)))));
-    answers.forEach(BrokerAnswers::found);
+    outcomes.forEach(BrokerAnswers::found);
   }
 
   public void dropAll(List<String> ids) {
-    List<CompletableFuture<Outcome>> answers = new ArrayList<>();
-    ids.forEach(id -> answers.add(store.submit(new Command.DropDocument(collection, id))));
-    answers.forEach(BrokerAnswers::found);
+    List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+    ids.forEach(id -> outcomes.add(store.submit(new Command.DropDocument(collection, id))));
+    outcomes.forEach(BrokerAnswers::found);
   }
 
   /// Removes the oldest documents, by their IDs, if there are too many, or if they need more than
@@ -124,13 +124,13 @@ public final class DocumentCollection<T> {
 
   /// Returns the documents that must be removed to stay within the limits. Never includes the last
   /// one.
-  static List<String> oldest(NavigableMap<String, String> texts, int keptMax, long bytesMax) {
+  static List<String> oldest(NavigableMap<String, String> jsonById, int keptMax, long bytesMax) {
     long bytes = 0;
     int count = 0;
-    for (Map.Entry<String, String> one : texts.descendingMap().entrySet()) {
-      bytes += Documents.bytes(one.getKey(), one.getValue());
+    for (Map.Entry<String, String> entry : jsonById.descendingMap().entrySet()) {
+      bytes += Documents.bytes(entry.getKey(), entry.getValue());
       if (count > 0 && (count >= keptMax || bytes > bytesMax)) {
-        return List.copyOf(texts.headMap(one.getKey(), true).keySet());
+        return List.copyOf(jsonById.headMap(entry.getKey(), true).keySet());
       }
       count++;
     }

@@ -190,36 +190,40 @@ public final class Explainer {
 
   /// The rules for a client. Rules from its login replace the general ones.
   private Rules rules(Client client) {
-    Rules own = client.grant().rules();
-    return own == null ? authorization.rules() : own;
+    Rules loginRules = client.grant().rules();
+    return loginRules == null ? authorization.rules() : loginRules;
   }
 
-  /// @param unruled the reason if no general rule applies
+  /// @param noRuleReason the reason if no general rule applies
   private static boolean isAllowed(
-      Rules.Decision decision, boolean isOwn, Rules rules, String unruled, List<Step> steps) {
+      Rules.Decision decision,
+      boolean isFromLogin,
+      Rules rules,
+      String noRuleReason,
+      List<Step> steps) {
     String outcome = decision.allowed() ? "allowed" : "denied";
-    steps.add(new Step("authorization", outcome, why(decision, rules, isOwn, unruled)));
+    steps.add(new Step("authorization", outcome, why(decision, rules, isFromLogin, noRuleReason)));
     return decision.allowed();
   }
 
   /// Asks the policies of the application and of plugins, as the broker would.
   private boolean policiesAllow(
-      List<Step> steps, BiFunction<Policy, Consumer<Policy.Verdict>, Policy.Verdict> question) {
-    for (NamedPolicy one : broker.access().policies()) {
+      List<Step> steps, BiFunction<Policy, Consumer<Policy.Verdict>, Policy.Verdict> query) {
+    for (NamedPolicy namedPolicy : broker.access().policies()) {
       var later = new CompletableFuture<Policy.Verdict>();
-      var source = new AtomicReference<>(one.name());
+      var source = new AtomicReference<>(namedPolicy.name());
       Policy.Verdict verdict =
-          question.apply(one.policy(), new NamedPolicy.Asker(later::complete, source::set));
+          query.apply(namedPolicy.policy(), new NamedPolicy.Asker(later::complete, source::set));
       Policy.Verdict answer =
           verdict == Policy.Verdict.LATER ? BrokerAnswers.await(later) : verdict;
       boolean isAllowed = answer == Policy.Verdict.ALLOW;
-      String said =
+      String description =
           switch (answer) {
             case ALLOW -> " allows this";
             case DENY, LATER -> " does not allow this";
             case FAILED -> " fails, so the client would have to try again";
           };
-      steps.add(new Step("policy", isAllowed ? "allowed" : "denied", source.get() + said));
+      steps.add(new Step("policy", isAllowed ? "allowed" : "denied", source.get() + description));
       if (!isAllowed) {
         return false;
       }
@@ -232,10 +236,10 @@ public final class Explainer {
   }
 
   /// The reason for a decision without a rule.
-  private static String unruled(Rules.Decision decision, Rules rules, String what) {
+  private static String unruled(Rules.Decision decision, Rules rules, String action) {
     return decision.allowed()
         ? "there are no rules%s, so everybody may %s"
-            .formatted(rules.rules().isEmpty() ? "" : " for this action", what)
+            .formatted(rules.rules().isEmpty() ? "" : " for this action", action)
         : "no rule matches, so this is denied";
   }
 
@@ -246,20 +250,21 @@ public final class Explainer {
     return node.toString();
   }
 
-  private static String why(Rules.Decision decision, Rules rules, boolean isOwn, String unruled) {
+  private static String why(
+      Rules.Decision decision, Rules rules, boolean isFromLogin, String noRuleReason) {
     List<Rule> all = rules.rules();
-    String whose = isOwn ? " from the client's login" : "";
+    String originSuffix = isFromLogin ? " from the client's login" : "";
     if (decision.index() >= 0) {
       return "rule %d of %d%s decides: %s"
           .formatted(
               decision.index() + 1,
               all.size(),
-              isOwn ? " rules" + whose : "",
+              isFromLogin ? " rules" + originSuffix : "",
               written(AccessRules.toApi(all.get(decision.index()))));
     }
-    return isOwn
-        ? "none of the %d rules%s matches, so this is denied".formatted(all.size(), whose)
-        : unruled;
+    return isFromLogin
+        ? "none of the %d rules%s matches, so this is denied".formatted(all.size(), originSuffix)
+        : noRuleReason;
   }
 
   /// @return null if a rule applies but cannot create a valid topic
@@ -276,8 +281,8 @@ public final class Explainer {
                     .formatted(rule == 0 ? "the mount point" : "rewrite rule " + rule, topic)));
         yield topic;
       }
-      case Rewrites.Outcome.Refused(String why, int unused) -> {
-        steps.add(new Step("rewrite", "denied", why + " (rewrite)"));
+      case Rewrites.Outcome.Refused(String reason, int unused) -> {
+        steps.add(new Step("rewrite", "denied", reason + " (rewrite)"));
         yield null;
       }
     };
@@ -286,24 +291,25 @@ public final class Explainer {
   // ---- PUBLISH
 
   /// @param audience finds the subscribers of a topic
-  public Explanation publish(ExplainPublish asked, Function<String, Audience> audience) {
-    return publish(asked, audience, unused -> List.of());
+  public Explanation publish(ExplainPublish request, Function<String, Audience> audience) {
+    return publish(request, audience, unused -> List.of());
   }
 
-  /// @param further what else happens to a message on a topic
+  /// @param extraSteps what else happens to a message on a topic
   public Explanation publish(
-      ExplainPublish asked,
+      ExplainPublish request,
       Function<String, Audience> audience,
-      Function<String, List<Step>> further) {
+      Function<String, List<Step>> extraSteps) {
     var check = new FieldCheck();
-    String topic = check.present("topic", asked.topic(), "");
-    check.none("topic", asked.topic() == null ? null : Topics.problemWithName(topic));
-    int qos = check.qos("qos", asked.qos(), 0);
+    String topic = check.present("topic", request.topic(), "");
+    check.none("topic", request.topic() == null ? null : Topics.problemWithName(topic));
+    int qos = check.qos("qos", request.qos(), 0);
     check.throwIfAny();
-    boolean retain = Boolean.TRUE.equals(asked.retain());
+    boolean retain = Boolean.TRUE.equals(request.retain());
     List<Step> steps = new ArrayList<>();
     Client client =
-        client(asked.clientId(), asked.username(), asked.address(), asked.listener(), steps);
+        client(
+            request.clientId(), request.username(), request.address(), request.listener(), steps);
     if (client == null) {
       return new Explanation("denied", steps);
     }
@@ -314,8 +320,8 @@ public final class Explainer {
     topic = written;
     Rules rules = rules(client);
     Rules.Decision decision = rules.onPublish(client, topic, qos, retain);
-    String unruledPublish = unruled(decision, rules, "publish");
-    if (!isAllowed(decision, hasOwnRules(client), rules, unruledPublish, steps)
+    String noRuleReason = unruled(decision, rules, "publish");
+    if (!isAllowed(decision, hasOwnRules(client), rules, noRuleReason, steps)
         || !policiesAllow(
             steps,
             (policy, later) ->
@@ -327,9 +333,9 @@ public final class Explainer {
       steps.add(new Step("topic", "denied", problem));
       return new Explanation("denied", steps);
     }
-    String meant = DelayedTopic.inner(topic);
-    if (!meant.equals(topic)) {
-      steps.add(new Step("delay", "kept", "published to '" + meant + "' after the delay"));
+    String targetTopic = DelayedTopic.inner(topic);
+    if (!targetTopic.equals(topic)) {
+      steps.add(new Step("delay", "kept", "published to '" + targetTopic + "' after the delay"));
     }
     if (broker.store().isDiskFull() && (qos > 0 || retain)) {
       steps.add(
@@ -350,11 +356,12 @@ public final class Explainer {
       return new Explanation("dropped", steps);
     }
     if (retain) {
-      steps.add(new Step("retain", "kept", "stored as the retained message of '" + meant + "'"));
+      steps.add(
+          new Step("retain", "kept", "stored as the retained message of '" + targetTopic + "'"));
     }
-    Audience recipients = audience.apply(meant);
-    String outcome = deliver(recipients, meant, qos, client, steps);
-    steps.addAll(further.apply(meant));
+    Audience recipients = audience.apply(targetTopic);
+    String outcome = deliver(recipients, targetTopic, qos, client, steps);
+    steps.addAll(extraSteps.apply(targetTopic));
     return new Explanation(outcome, steps, recipients.missing());
   }
 
@@ -365,8 +372,8 @@ public final class Explainer {
     return Topics.isReserved(topic) ? "only the broker itself publishes to this topic" : null;
   }
 
-  private static String counted(long count, String what) {
-    return count + " " + what + (count == 1 ? "" : "s");
+  private static String counted(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
   }
 
   /// @return the outcome
@@ -386,34 +393,35 @@ public final class Explainer {
                     counted(recipients.groups().size(), "shared group"))));
     boolean delivered = false;
     boolean queued = false;
-    for (Audience.Subscriber one : recipients.sessions()) {
-      boolean isPublisher = one.clientId().equals(publisher.clientId());
-      List<Audience.Match> taking =
-          one.matches().stream().filter(s -> !(isPublisher && s.noLocal())).toList();
-      int most = taking.stream().mapToInt(Audience.Match::qos).max().orElse(0);
-      int given = Math.min(qos, most);
-      String by = filters(one.matches());
-      if (taking.isEmpty()) {
+    for (Audience.Subscriber subscriber : recipients.sessions()) {
+      boolean isPublisher = subscriber.clientId().equals(publisher.clientId());
+      List<Audience.Match> effectiveMatches =
+          subscriber.matches().stream().filter(s -> !(isPublisher && s.noLocal())).toList();
+      int maxQos = effectiveMatches.stream().mapToInt(Audience.Match::qos).max().orElse(0);
+      int given = Math.min(qos, maxQos);
+      String filterList = filters(subscriber.matches());
+      if (effectiveMatches.isEmpty()) {
         steps.add(
             new Step(
                 "deliver",
                 "dropped",
                 "not sent to '%s', subscription %s: the client published it, and does not want its own messages (No Local)"
-                    .formatted(one.clientId(), by)));
-      } else if (one.heldBack()) {
+                    .formatted(subscriber.clientId(), filterList)));
+      } else if (subscriber.heldBack()) {
         steps.add(
             new Step(
                 "deliver",
                 "denied",
                 "not sent to '%s', subscription %s: a rule or a plugin does not allow the client to receive this topic"
-                    .formatted(one.clientId(), by)));
-      } else if (one.connected() && !(one.stalled() && given > 0)) {
+                    .formatted(subscriber.clientId(), filterList)));
+      } else if (subscriber.connected() && !(subscriber.stalled() && given > 0)) {
         delivered = true;
         steps.add(
             new Step(
                 "deliver",
                 "delivered",
-                "sent to '%s', subscription %s, with QoS %d".formatted(one.clientId(), by, given)));
+                "sent to '%s', subscription %s, with QoS %d"
+                    .formatted(subscriber.clientId(), filterList, given)));
       } else if (given > 0) {
         queued = true;
         steps.add(
@@ -422,10 +430,10 @@ public final class Explainer {
                 "queued",
                 "queued for '%s', subscription %s, with QoS %d: the client %s"
                     .formatted(
-                        one.clientId(),
-                        by,
+                        subscriber.clientId(),
+                        filterList,
                         given,
-                        one.connected()
+                        subscriber.connected()
                             ? "is not acknowledging its in-flight messages"
                             : "is offline")));
       } else {
@@ -434,7 +442,7 @@ public final class Explainer {
                 "deliver",
                 "dropped",
                 "not queued for '%s', subscription %s: the client is offline, and QoS 0 messages are not stored"
-                    .formatted(one.clientId(), by)));
+                    .formatted(subscriber.clientId(), filterList)));
       }
     }
     if (recipients.sessionCount() > recipients.sessions().size()) {
@@ -449,21 +457,23 @@ public final class Explainer {
   }
 
   private static String filters(List<Audience.Match> subscriptions) {
-    return String.join(", ", subscriptions.stream().map(one -> "'" + one.filter() + "'").toList());
+    return String.join(
+        ", ", subscriptions.stream().map(match -> "'" + match.filter() + "'").toList());
   }
 
   // ---- SUBSCRIBE
 
-  /// @param further what else there is to say about an allowed filter
-  public Explanation subscribe(ExplainSubscribe asked, Function<String, List<Step>> further) {
+  /// @param extraSteps what else there is to say about an allowed filter
+  public Explanation subscribe(ExplainSubscribe request, Function<String, List<Step>> extraSteps) {
     var check = new FieldCheck();
-    String text = check.present("filter", asked.filter(), "");
-    int qos = check.qos("qos", asked.qos(), 0);
-    SubscriptionFilter filter = check.filter("filter", asked.filter() == null ? "#" : text);
+    String text = check.present("filter", request.filter(), "");
+    int qos = check.qos("qos", request.qos(), 0);
+    SubscriptionFilter filter = check.filter("filter", request.filter() == null ? "#" : text);
     check.throwIfAny();
     List<Step> steps = new ArrayList<>();
     Client client =
-        client(asked.clientId(), asked.username(), asked.address(), asked.listener(), steps);
+        client(
+            request.clientId(), request.username(), request.address(), request.listener(), steps);
     if (client == null) {
       return new Explanation("denied", steps);
     }
@@ -491,7 +501,7 @@ public final class Explainer {
     }
     Rules rules = rules(client);
     Rules.Decision decision = rules.onSubscribe(client, filter.filter(), qos);
-    String unruledSubscribe =
+    String noRuleReason =
         Rules.isOfTheBroker(filter.filter())
             ? "no rule matches, so only clients on this machine may read $SYS and $events"
             : unruled(decision, rules, "subscribe");
@@ -501,7 +511,7 @@ public final class Explainer {
               "authorization",
               "allowed",
               "no rule allows all topics of this filter, so Relais checks each message (authorization.wide-filters: narrow)"));
-    } else if (!isAllowed(decision, hasOwnRules(client), rules, unruledSubscribe, steps)) {
+    } else if (!isAllowed(decision, hasOwnRules(client), rules, noRuleReason, steps)) {
       return new Explanation("denied", steps);
     }
     String plain = filter.filter();
@@ -520,15 +530,15 @@ public final class Explainer {
                   + " message"));
     }
     steps.add(new Step("subscribe", "allowed", "allowed up to QoS " + qos));
-    steps.addAll(further.apply(plain));
+    steps.addAll(extraSteps.apply(plain));
     return new Explanation("allowed", steps);
   }
 
   // ---- CONNECT
 
-  public Explanation connect(ExplainConnect asked) {
+  public Explanation connect(ExplainConnect request) {
     List<Step> steps = new ArrayList<>();
-    Listener listener = listener(asked.listener());
+    Listener listener = listener(request.listener());
     steps.add(
         new Step(
             "listener",
@@ -543,12 +553,14 @@ public final class Explainer {
                   + Objects.requireNonNull(broker.store().cluster()).missing()));
       return new Explanation("denied", steps);
     }
-    InetSocketAddress from = asked.address() == null ? NOWHERE : address(asked.address());
-    Client asking = identity(asked.clientId(), asked.username(), from, listener);
+    InetSocketAddress from = request.address() == null ? NOWHERE : address(request.address());
+    Client unverified = identity(request.clientId(), request.username(), from, listener);
     Ban ban =
         broker
             .access()
-            .ban(requireNonNullElse(placed(asking, asked.username(), new ArrayList<>()), asking));
+            .ban(
+                requireNonNullElse(
+                    placed(unverified, request.username(), new ArrayList<>()), unverified));
     if (ban != null) {
       steps.add(
           new Step(
@@ -557,10 +569,11 @@ public final class Explainer {
               "the %s '%s' is banned".formatted(ban.kind().label(), ban.value())));
       return new Explanation("denied", steps);
     }
-    String username = hasUsers(listener) && !"".equals(asked.username()) ? asked.username() : null;
-    boolean isLocal = asked.address() != null && Loopback.isAddress(address(asked.address()));
+    String username =
+        hasUsers(listener) && !"".equals(request.username()) ? request.username() : null;
+    boolean isLocal = request.address() != null && Loopback.isAddress(address(request.address()));
     if (username == null
-        && asked.address() != null
+        && request.address() != null
         && !isLocal
         && listener.allowAnonymous()
         && !listener.allowRemoteAnonymous()) {
@@ -575,15 +588,15 @@ public final class Explainer {
     if (!isLetIn(listener, username, isLocal, steps)) {
       return new Explanation("denied", steps);
     }
-    String given = asked.clientId();
-    boolean isMadeUp = given == null || given.isEmpty();
-    if (isMadeUp) {
+    String given = request.clientId();
+    boolean isGenerated = given == null || given.isEmpty();
+    if (isGenerated) {
       steps.add(new Step("client-id", "assumed", "the broker generates one, like " + MADE_UP));
     }
     Client client =
         placed(
-            identity(isMadeUp ? MADE_UP : given, username, address(asked.address()), listener),
-            asked.username(),
+            identity(isGenerated ? MADE_UP : given, username, address(request.address()), listener),
+            request.username(),
             steps);
     if (client == null) {
       return new Explanation("denied", steps);
@@ -595,9 +608,9 @@ public final class Explainer {
     }
     Rules rules = authorization.rules();
     Rules.Decision decision = rules.onConnect(withGroupsTold(client, steps));
-    String unruledConnect = unruled(decision, rules, "connect with any client ID");
+    String noRuleReason = unruled(decision, rules, "connect with any client ID");
     boolean allowed =
-        isAllowed(decision, false, rules, unruledConnect, steps)
+        isAllowed(decision, false, rules, noRuleReason, steps)
             && policiesAllow(steps, (policy, later) -> policy.mayConnect(client, later));
     return new Explanation(allowed ? "allowed" : "denied", steps);
   }
@@ -611,17 +624,17 @@ public final class Explainer {
     List<AuthenticationSource> sources = sources(listener);
     boolean known =
         sources.stream()
-            .anyMatch(one -> one instanceof BuiltInUsers builtIn && builtIn.has(username));
+            .anyMatch(source -> source instanceof BuiltInUsers builtIn && builtIn.has(username));
     List<String> others =
         sources.stream()
-            .filter(one -> !(one instanceof BuiltInUsers))
-            .map(one -> "authentication." + one.name())
+            .filter(source -> !(source instanceof BuiltInUsers))
+            .map(source -> "authentication." + source.name())
             .toList();
     if (!known && !others.isEmpty()) {
-      String why =
+      String reason =
           "Relais has no user '%s', so %s decides. This assumes that it accepts the client"
               .formatted(username, String.join(" or ", others));
-      steps.add(new Step("authentication", "assumed", why));
+      steps.add(new Step("authentication", "assumed", reason));
       return true;
     }
     steps.add(
@@ -643,7 +656,7 @@ public final class Explainer {
   }
 
   private boolean isLetInWithoutName(Listener listener, boolean isLocal, List<Step> steps) {
-    String why =
+    String reason =
         hasUsers(listener)
             ? "the client sends no user name"
             : "there are no users, so Relais ignores user names and passwords";
@@ -652,7 +665,7 @@ public final class Explainer {
         new Step(
             "authentication",
             allowed ? "allowed" : "denied",
-            why
+            reason
                 + (allowed
                     ? ", and the listener accepts anonymous clients"
                         + (listener.allowAnonymous() ? "" : " from loopback")
@@ -662,9 +675,9 @@ public final class Explainer {
 
   private Listener listener(@Nullable String name) {
     List<Listener> all = listeners.get();
-    for (Listener one : all) {
-      if (name == null || one.name().equals(name)) {
-        return one;
+    for (Listener listener : all) {
+      if (name == null || listener.name().equals(name)) {
+        return listener;
       }
     }
     throw ApiException.invalid("listener", "there is no listener '" + name + "'");

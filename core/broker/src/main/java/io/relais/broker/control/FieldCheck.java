@@ -18,8 +18,8 @@ public final class FieldCheck {
 
   private final List<FieldError> errors = new ArrayList<>();
 
-  public FieldCheck require(boolean holds, String field, String message) {
-    if (!holds) {
+  public FieldCheck require(boolean condition, String field, String message) {
+    if (!condition) {
       errors.add(new FieldError(field, message));
     }
     return this;
@@ -82,8 +82,8 @@ public final class FieldCheck {
     }
   }
 
-  public int qos(String field, @Nullable Integer value, int standard) {
-    int qos = value == null ? standard : value;
+  public int qos(String field, @Nullable Integer value, int defaultQos) {
+    int qos = value == null ? defaultQos : value;
     require(qos >= 0 && qos <= 2, field, "is " + qos + ", but must be 0, 1 or 2");
     return qos;
   }

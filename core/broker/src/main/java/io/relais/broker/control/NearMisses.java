@@ -61,8 +61,10 @@ public record NearMisses(Administration broker) {
   private String subscriber(String filter) {
     String matching = filter.replace('+', 'x').replace('#', 'x');
     return Audience.onThisNode(broker, matching, unused -> true).sessions().stream()
-        .filter(one -> one.matches().stream().anyMatch(match -> match.filter().equals(filter)))
-        .map(one -> "'" + one.clientId() + "'")
+        .filter(
+            subscriber ->
+                subscriber.matches().stream().anyMatch(match -> match.filter().equals(filter)))
+        .map(subscriber -> "'" + subscriber.clientId() + "'")
         .min(Comparator.naturalOrder())
         .orElse("a client");
   }
@@ -72,11 +74,11 @@ public record NearMisses(Administration broker) {
     List<String> found = new ArrayList<>();
     for (DeviceFacts device : BrokerAnswers.await(broker.devices().remembered())) {
       for (DeviceFacts.Value value : device.values()) {
-        String how = found.size() < TOLD_MAX ? difference(filter, value.topic()) : null;
-        if (how != null) {
+        String description = found.size() < TOLD_MAX ? difference(filter, value.topic()) : null;
+        if (description != null) {
           found.add(
               "'%s' publishes to '%s', which differs %s"
-                  .formatted(device.clientId(), value.topic(), how));
+                  .formatted(device.clientId(), value.topic(), description));
         }
       }
     }
@@ -88,14 +90,14 @@ public record NearMisses(Administration broker) {
     if (Topics.matches(filter, topic) || !matchWithout(ALL, filter, topic)) {
       return null;
     }
-    Set<Mistake> made = EnumSet.allOf(Mistake.class);
-    for (Mistake one : Mistake.values()) {
-      made.remove(one);
-      if (!matchWithout(made, filter, topic)) {
-        made.add(one);
+    Set<Mistake> found = EnumSet.allOf(Mistake.class);
+    for (Mistake mistake : Mistake.values()) {
+      found.remove(mistake);
+      if (!matchWithout(found, filter, topic)) {
+        found.add(mistake);
       }
     }
-    return made.stream().map(one -> one.words).collect(Collectors.joining(" and "));
+    return found.stream().map(mistake -> mistake.words).collect(Collectors.joining(" and "));
   }
 
   private static boolean matchWithout(Set<Mistake> mistakes, String filter, String topic) {
@@ -105,19 +107,19 @@ public record NearMisses(Administration broker) {
   private static String without(Set<Mistake> mistakes, String text) {
     boolean spaces = mistakes.contains(Mistake.SPACE);
     boolean slashes = mistakes.contains(Mistake.SLASH);
-    var kept = new StringBuilder(text.length());
+    var cleaned = new StringBuilder(text.length());
     char last = '/';
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (!(spaces && isInvisible(c)) && !(slashes && c == '/' && last == '/')) {
-        kept.append(c);
+        cleaned.append(c);
         last = c;
       }
     }
-    if (kept.isEmpty()) {
+    if (cleaned.isEmpty()) {
       return text;
     }
-    String corrected = kept.substring(0, kept.length() - (slashes && last == '/' ? 1 : 0));
+    String corrected = cleaned.substring(0, cleaned.length() - (slashes && last == '/' ? 1 : 0));
     if (mistakes.contains(Mistake.ACCENT)) {
       corrected = Normalizer.normalize(corrected, Normalizer.Form.NFC);
     }

@@ -28,8 +28,8 @@ public final class Revisions {
 
   private final DocumentCollection<ConfigurationRevision> shelf;
 
-  public Revisions(DocumentCollection<ConfigurationRevision> shelf) {
-    this.shelf = shelf;
+  public Revisions(DocumentCollection<ConfigurationRevision> revisions) {
+    this.shelf = revisions;
   }
 
   /// The newest revision in the collection; null if there is none.

@@ -47,9 +47,9 @@ public final class RewriteRules {
   }
 
   /// Applies the rules of a new configuration, see [#begin].
-  public synchronized void change(Rewrites configured, @Nullable String nowFrom) {
-    Rewrites next = nowFrom == null ? stored() : configured;
-    origin = nowFrom;
+  public synchronized void change(Rewrites configured, @Nullable String newOrigin) {
+    Rewrites next = newOrigin == null ? stored() : configured;
+    origin = newOrigin;
     if (!next.rules().equals(broker.access().rewrites().rules())) {
       broker.access().setRewrites(next);
     }
@@ -87,48 +87,49 @@ public final class RewriteRules {
   /// @return the rules before
   /// @throws Failure with the field that is wrong, or the place where the configuration contains
   ///   rules
-  public synchronized List<RewriteRule> set(List<RewriteRule> wanted) {
+  public synchronized List<RewriteRule> set(List<RewriteRule> newRules) {
     if (origin != null) {
       throw ApiException.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));
     }
-    Rewrites rules = parse(wanted);
+    Rewrites rules = parse(newRules);
     List<RewriteRule> before = inForce();
     BrokerAnswers.found(
         broker.submit(
-            new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(wanted))));
+            new Command.PutDocument(
+                SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(newRules))));
     broker.access().setRewrites(rules);
     return before;
   }
 
-  private static Rewrites parse(List<RewriteRule> wanted) {
-    int most = io.relais.broker.rewrite.RewriteRule.RULES_MAX;
+  private static Rewrites parse(List<RewriteRule> apiRules) {
+    int maxRules = io.relais.broker.rewrite.RewriteRule.RULES_MAX;
     new FieldCheck()
         .require(
-            wanted.size() <= most,
+            apiRules.size() <= maxRules,
             "",
-            "there are %d rules, but the limit is %d".formatted(wanted.size(), most))
+            "there are %d rules, but the limit is %d".formatted(apiRules.size(), maxRules))
         .throwIfAny();
     var check = new FieldCheck();
     List<io.relais.broker.rewrite.RewriteRule.Action> actions = new ArrayList<>();
-    for (int i = 0; i < wanted.size(); i++) {
-      RewriteRule one = wanted.get(i);
+    for (int i = 0; i < apiRules.size(); i++) {
+      RewriteRule rule = apiRules.get(i);
       String at = "[" + i + "]";
-      if (one == null) {
+      if (rule == null) {
         check.require(false, at, "is null");
       } else {
-        actions.add(parse(one, at + ".", check));
+        actions.add(parse(rule, at + ".", check));
       }
     }
     check.throwIfAny();
     List<io.relais.broker.rewrite.RewriteRule> rules = new ArrayList<>();
-    for (int i = 0; i < wanted.size(); i++) {
-      RewriteRule one = wanted.get(i);
+    for (int i = 0; i < apiRules.size(); i++) {
+      RewriteRule rule = apiRules.get(i);
       rules.add(
           new io.relais.broker.rewrite.RewriteRule(
               actions.get(i),
-              String.valueOf(one.sourceTopic()),
-              String.valueOf(one.regex()),
-              String.valueOf(one.destination())));
+              String.valueOf(rule.sourceTopic()),
+              String.valueOf(rule.regex()),
+              String.valueOf(rule.destination())));
     }
     return new Rewrites(rules);
   }

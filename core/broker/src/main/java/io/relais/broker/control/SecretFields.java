@@ -20,5 +20,5 @@ public interface SecretFields<T> {
   }
 
   /// @return a copy
-  T replace(T document, Replacement each);
+  T replace(T document, Replacement replacement);
 }

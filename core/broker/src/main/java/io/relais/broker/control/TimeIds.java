@@ -17,14 +17,15 @@ public final class TimeIds {
     this(format, store.isShared() ? "-" + store.node() : "");
   }
 
-  public TimeIds(String format, String end) {
+  public TimeIds(String format, String suffix) {
     this.format = format;
-    this.end = end;
+    this.end = suffix;
   }
 
   public String next(long nowMillis) {
     return format.formatted(
-            last.accumulateAndGet(nowMillis * 1_000, (one, now) -> Math.max(one + 1, now)))
+            last.accumulateAndGet(
+                nowMillis * 1_000, (previous, now) -> Math.max(previous + 1, now)))
         + end;
   }
 }

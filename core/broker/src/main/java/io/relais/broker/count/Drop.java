@@ -42,7 +42,7 @@ public record Drop(
 
   /// Whether this client did not get the message, or published it.
   public boolean isOf(String client) {
-    String kept = shortened(client);
-    return kept.equals(clientId) || kept.equals(publisher);
+    String truncatedId = shortened(client);
+    return truncatedId.equals(clientId) || truncatedId.equals(publisher);
   }
 }

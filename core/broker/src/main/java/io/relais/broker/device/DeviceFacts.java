@@ -87,31 +87,32 @@ public record DeviceFacts(
   }
 
   private static <T> List<T> newest(
-      List<T> one, List<T> other, ToLongFunction<T> time, Function<T, Object> key, int most) {
-    if (one.isEmpty() || other.isEmpty()) {
-      return one.isEmpty() ? other : one;
+      List<T> first, List<T> other, ToLongFunction<T> time, Function<T, Object> key, int maxItems) {
+    if (first.isEmpty() || other.isEmpty()) {
+      return first.isEmpty() ? other : first;
     }
-    if (one.size() == 1
+    if (first.size() == 1
         && other.size() == 1
-        && key.apply(one.get(0)).equals(key.apply(other.get(0)))) { // a sensor with one topic
-      return time.applyAsLong(one.get(0)) >= time.applyAsLong(other.get(0)) ? one : other;
+        && key.apply(first.get(0)).equals(key.apply(other.get(0)))) { // a sensor with one topic
+      return time.applyAsLong(first.get(0)) >= time.applyAsLong(other.get(0)) ? first : other;
     }
-    List<T> all = new ArrayList<>(one);
+    List<T> all = new ArrayList<>(first);
     all.addAll(other);
     all.sort(Comparator.comparingLong(time).reversed());
     var keys = new HashSet<Object>();
-    all.removeIf(item -> keys.size() == most || !keys.add(key.apply(item)));
+    all.removeIf(item -> keys.size() == maxItems || !keys.add(key.apply(item)));
     return all;
   }
 
-  private static @Nullable Refusal newer(@Nullable Refusal one, @Nullable Refusal other) {
-    return other == null || one != null && one.millis > other.millis ? one : other;
+  private static @Nullable Refusal newer(@Nullable Refusal first, @Nullable Refusal other) {
+    return other == null || first != null && first.millis > other.millis ? first : other;
   }
 
   /// Without the values of another user who had this ID earlier.
   public List<Value> ownValues() {
     return values.stream()
-        .filter(one -> visits.isEmpty() || Objects.equals(one.username, visits.getFirst().username))
+        .filter(
+            value -> visits.isEmpty() || Objects.equals(value.username, visits.getFirst().username))
         .toList();
   }
 
@@ -121,11 +122,11 @@ public record DeviceFacts(
   }
 
   /// A copy with only the newest values.
-  public DeviceFacts withValues(int most) {
+  public DeviceFacts withValues(int maxValues) {
     return new DeviceFacts(
         clientId,
         visits,
-        values.subList(0, Math.min(most, values.size())),
+        values.subList(0, Math.min(maxValues, values.size())),
         refusedLogin,
         refusedMessage);
   }
@@ -154,10 +155,14 @@ public record DeviceFacts(
     return bytes;
   }
 
-  private static long bytes(@Nullable Refusal of) {
-    return of == null
+  private static long bytes(@Nullable Refusal refusal) {
+    return refusal == null
         ? 0
-        : OBJECT_BYTES + bytes(of.address) + bytes(of.topic) + bytes(of.reason) + bytes(of.detail);
+        : OBJECT_BYTES
+            + bytes(refusal.address)
+            + bytes(refusal.topic)
+            + bytes(refusal.reason)
+            + bytes(refusal.detail);
   }
 
   private static long bytes(@Nullable String text) {

@@ -55,12 +55,13 @@ public final class DeviceMemory {
   }
 
   /// Keeps no user name, because it may be a token or a password in the wrong field.
-  public void onRefusedLogin(Client asking, long nowMillis, String reason, @Nullable String why) {
-    String id = asking.clientId().isEmpty() ? UNNAMED : Timeline.shortened(asking.clientId());
+  public void onRefusedLogin(
+      Client client, long nowMillis, String reason, @Nullable String detail) {
+    String id = client.clientId().isEmpty() ? UNNAMED : Timeline.shortened(client.clientId());
     refusedLogins.add(
-        asking.network(),
+        client.network(),
         new DeviceFacts(
-            id, List.of(), List.of(), refusal(asking, nowMillis, null, reason, why), null));
+            id, List.of(), List.of(), refusal(client, nowMillis, null, reason, detail), null));
   }
 
   /// @param isQuiet whether the client publishes little. Half of the samples are reserved for those
@@ -72,16 +73,18 @@ public final class DeviceMemory {
   public void onValue(
       Client client, long nowMillis, String topic, byte[] array, int start, int length) {
     valuesLeft--;
-    int kept = Math.min(length, PAYLOAD_BYTES_MAX);
-    while (kept < length && kept > PAYLOAD_BYTES_MAX - 3 && (array[start + kept] & 0xC0) == 0x80) {
-      kept--; // text that ends in the middle of a character would look like binary data
+    int keptBytes = Math.min(length, PAYLOAD_BYTES_MAX);
+    while (keptBytes < length
+        && keptBytes > PAYLOAD_BYTES_MAX - 3
+        && (array[start + keptBytes] & 0xC0) == 0x80) {
+      keptBytes--; // text that ends in the middle of a character would look like binary data
     }
     var value =
         new DeviceFacts.Value(
             Timeline.shortened(topic),
             client.username() == null ? null : Timeline.shortened(client.username()),
             nowMillis,
-            Arrays.copyOfRange(array, start, start + kept),
+            Arrays.copyOfRange(array, start, start + keptBytes),
             length);
     pending.add(new Sample(client, value));
     if (pending.size() == PENDING_SAMPLES_MAX) {
@@ -101,10 +104,10 @@ public final class DeviceMemory {
   }
 
   public void onRefusedMessage(
-      Client client, long nowMillis, String topic, String reason, String why) {
+      Client client, long nowMillis, String topic, String reason, String detail) {
     refusalsLeft--;
     addMessage(
-        client, List.of(), refusal(client, nowMillis, Timeline.shortened(topic), reason, why));
+        client, List.of(), refusal(client, nowMillis, Timeline.shortened(topic), reason, detail));
   }
 
   private void addMessage(
@@ -115,13 +118,17 @@ public final class DeviceMemory {
   }
 
   private static DeviceFacts.Refusal refusal(
-      Client client, long nowMillis, @Nullable String topic, String reason, @Nullable String why) {
+      Client client,
+      long nowMillis,
+      @Nullable String topic,
+      String reason,
+      @Nullable String detail) {
     return new DeviceFacts.Refusal(
         nowMillis,
         Client.written(client.address()),
         topic,
         reason,
-        why == null ? null : PacketText.cut(why, DETAIL_CHARS_MAX));
+        detail == null ? null : PacketText.cut(detail, DETAIL_CHARS_MAX));
   }
 
   public void onLeft(Client client, DeviceFacts.Visit visit) {
@@ -136,11 +143,11 @@ public final class DeviceMemory {
     FairTable table = client.username() == null ? anonymousMessages : userMessages;
     List<DeviceFacts> facts = table.get(client.clientId()).toList();
     forget(client.clientId());
-    for (DeviceFacts one : facts) {
-      if (one.refusedMessage() != null) {
+    for (DeviceFacts part : facts) {
+      if (part.refusedMessage() != null) {
         table.add(
             client.network(),
-            new DeviceFacts(UNNAMED, List.of(), List.of(), null, one.refusedMessage()));
+            new DeviceFacts(UNNAMED, List.of(), List.of(), null, part.refusedMessage()));
       }
     }
   }

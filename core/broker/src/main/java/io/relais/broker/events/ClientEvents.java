@@ -69,32 +69,34 @@ public final class ClientEvents {
   }
 
   /// Turns events on or off. Any thread.
-  void turn(boolean wanted) {
-    on = wanted;
+  void turn(boolean enabled) {
+    on = enabled;
   }
 
-  public void observe(ClientObserver only) {
-    observer = only;
-    drops.tellAll(only::onDropped);
+  public void observe(ClientObserver newObserver) {
+    observer = newObserver;
+    drops.tellAll(newObserver::onDropped);
   }
 
-  Client attached(Client client, Packet.Connect said) {
-    ClientObserver now = observer;
-    return now == null ? client : client.withAttachment(now.attach(said));
+  Client attached(Client client, Packet.Connect connect) {
+    ClientObserver currentObserver = observer;
+    return currentObserver == null
+        ? client
+        : client.withAttachment(currentObserver.attach(connect));
   }
 
-  private void tell(Consumer<ClientObserver> what) {
-    Optional.ofNullable(observer).ifPresent(what);
+  private void tell(Consumer<ClientObserver> notification) {
+    Optional.ofNullable(observer).ifPresent(notification);
   }
 
   void connected(Loop loop, Client client) {
-    tell(one -> one.onConnected(client));
+    tell(target -> target.onConnected(client));
     announce(CONNECTED, loop, client, (json, view) -> json);
   }
 
   /// @param reason null: the connection was lost
   void disconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
-    tell(one -> one.onDisconnected(client, word(reason)));
+    tell(target -> target.onDisconnected(client, word(reason)));
     announce(
         DISCONNECTED,
         loop,
@@ -112,12 +114,12 @@ public final class ClientEvents {
   }
 
   public void subscribed(Loop loop, Client client, StoredSubscription subscription) {
-    tell(one -> one.onSubscribed(client, subscription.filter().text(), subscription.qos()));
+    tell(target -> target.onSubscribed(client, subscription.filter().text(), subscription.qos()));
     announce(SUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
   }
 
   public void unsubscribed(Loop loop, Client client, StoredSubscription subscription) {
-    tell(one -> one.onUnsubscribed(client, subscription.filter().text()));
+    tell(target -> target.onUnsubscribed(client, subscription.filter().text()));
     announce(UNSUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
   }
 
@@ -144,10 +146,10 @@ public final class ClientEvents {
     }
     Mount mount = client.mount();
     if (mount != null) {
-      var own = new Topic(mount.mounted(topic.name));
-      if (isWanted(loop, own)) {
+      var tenantTopic = new Topic(mount.mounted(topic.name));
+      if (isWanted(loop, tenantTopic)) {
         publish(
-            own,
+            tenantTopic,
             loop,
             client,
             details.apply(begin(loop, client, client.ownId()), mount::unmounted));

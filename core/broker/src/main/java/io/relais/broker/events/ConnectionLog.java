@@ -40,8 +40,8 @@ public final class ConnectionLog {
     this.on = on;
   }
 
-  void turn(boolean wanted) {
-    on = wanted;
+  void turn(boolean enabled) {
+    on = enabled;
   }
 
   void connected(Client client, boolean cleanStart, int keepAliveSeconds) {
@@ -74,7 +74,7 @@ public final class ConnectionLog {
       return;
     }
     String event = ClientEvents.word(reason);
-    String what =
+    String description =
         switch (reason) {
           case null -> "closed its connection";
           case SUCCESS, DISCONNECT_WITH_WILL -> "disconnected";
@@ -83,7 +83,7 @@ public final class ConnectionLog {
           case NOT_AUTHORIZED -> "disconnected, not authorised";
           default -> "disconnected due to " + event.replace('-', ' ');
         };
-    write(client, event, "Client " + cut(client.clientId()) + " " + what + ".");
+    write(client, event, "Client " + cut(client.clientId()) + " " + description + ".");
   }
 
   private static String cut(String name) {

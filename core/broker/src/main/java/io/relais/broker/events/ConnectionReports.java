@@ -52,8 +52,9 @@ public final class ConnectionReports {
   }
 
   /// The broker is about to end the connection of a client.
-  public void onDisconnecting(Peer peer, String clientId, ReasonCode reason, @Nullable String why) {
-    refusals.onDisconnect(peer, clientId, reason, why);
+  public void onDisconnecting(
+      Peer peer, String clientId, ReasonCode reason, @Nullable String detail) {
+    refusals.onDisconnect(peer, clientId, reason, detail);
   }
 
   /// @param reason null: the connection was lost
@@ -62,7 +63,7 @@ public final class ConnectionReports {
     events.disconnected(loop, client, reason);
   }
 
-  public Client attached(Client client, Packet.Connect said) {
-    return events.attached(client, said);
+  public Client attached(Client client, Packet.Connect connect) {
+    return events.attached(client, connect);
   }
 }

@@ -56,7 +56,7 @@ public final class AppliedMessages {
       Runnable passed) {
     // The delivery and the store's response reach the loop in either order.
     int[] missing = {2};
-    Runnable one =
+    Runnable countDown =
         () -> {
           if (--missing[0] == 0) {
             passed.run();
@@ -69,23 +69,23 @@ public final class AppliedMessages {
             outcome -> {
               if (isNew(outcome)) {
                 add(command.message(), send);
-                afterwards.computeIfAbsent(loop, unused -> new ArrayList<>()).add(one);
+                afterwards.computeIfAbsent(loop, unused -> new ArrayList<>()).add(countDown);
               }
             },
             outcome -> {
               stored.accept(outcome);
-              (isNew(outcome) ? one : passed).run();
+              (isNew(outcome) ? countDown : passed).run();
             });
   }
 
-  /// Like [#append], but `answered` gets the store's response only after the delivery. So nothing
+  /// Like [#append], but `onOutcome` gets the store's response only after the delivery. So nothing
   /// that is published after an acknowledgement can overtake the message.
   public void appendAndDeliver(
       Loop loop,
       Command.Append command,
       Lane.@Nullable Series series,
       Consumer<Distributor> send,
-      Consumer<Outcome> answered) {
+      Consumer<Outcome> onOutcome) {
     Outcome[] response = {Outcome.DONE};
     append(
         loop,
@@ -93,15 +93,18 @@ public final class AppliedMessages {
         series,
         send,
         outcome -> response[0] = outcome,
-        () -> answered.accept(response[0]));
+        () -> onOutcome.accept(response[0]));
   }
 
   /// Submits a message that [Distributor#distributeEarly] has already delivered.
   public void appendEarly(
-      Loop loop, Command.Append command, Lane.@Nullable Series series, Consumer<Outcome> answered) {
+      Loop loop,
+      Command.Append command,
+      Lane.@Nullable Series series,
+      Consumer<Outcome> onOutcome) {
     Message message = command.message();
     if (!message.retain()) {
-      loop.lane().submit(command, series, unused -> {}, answered);
+      loop.lane().submit(command, series, unused -> {}, onOutcome);
       return;
     }
     loop.lane()
@@ -120,7 +123,7 @@ public final class AppliedMessages {
               if (!isNew(outcome)) { // it may have been refused before it was applied
                 distributor.earlyRetained().forget(message);
               }
-              answered.accept(outcome);
+              onOutcome.accept(outcome);
             });
   }
 
@@ -143,9 +146,9 @@ public final class AppliedMessages {
       return;
     }
     List<Consumer<Distributor>> batch = sends;
-    Map<Loop, List<Runnable>> then = afterwards;
+    Map<Loop, List<Runnable>> callbacks = afterwards;
     List<EarlyRetained.Applied> values = retained;
-    inflow.execute(distributor.loop(), bytes, () -> send(batch, values, then));
+    inflow.execute(distributor.loop(), bytes, () -> send(batch, values, callbacks));
     retained = new ArrayList<>();
     sends = new ArrayList<>();
     afterwards = new HashMap<>();
@@ -155,7 +158,7 @@ public final class AppliedMessages {
   private void send(
       List<Consumer<Distributor>> batch,
       List<EarlyRetained.Applied> values,
-      Map<Loop, List<Runnable>> then) {
+      Map<Loop, List<Runnable>> callbacks) {
     distributor.loop().updateTime();
     for (Consumer<Distributor> message : batch) {
       try {
@@ -173,6 +176,7 @@ public final class AppliedMessages {
       lateRetained.addAndGet((int) -values.stream().filter(value -> !value.isEarly()).count());
     }
     distributor.flush();
-    then.forEach((loop, tasks) -> loop.eventLoop().execute(() -> tasks.forEach(Runnable::run)));
+    callbacks.forEach(
+        (loop, tasks) -> loop.eventLoop().execute(() -> tasks.forEach(Runnable::run)));
   }
 }

@@ -54,10 +54,10 @@ public final class Barrier {
   /// methods or run `then`.
   public interface Duties {
     /// Forwards and stores everything that clients have sent to this node so far.
-    void flush(Runnable then);
+    void flush(Runnable onDone);
 
     /// Ends the connection of a client, if it has its session on this node.
-    void release(String clientId, Runnable then);
+    void release(String clientId, Runnable onDone);
   }
 
   /// Another node.
@@ -95,10 +95,10 @@ public final class Barrier {
     long position; // that this node must apply before it continues
     long progressNanos; // time of the request, or of its latest response
 
-    Request(long stamp, Frame kind, Runnable then) {
+    Request(long stamp, Frame kind, Runnable onDone) {
       this.stamp = stamp;
       this.kind = kind;
-      this.then = then;
+      this.then = onDone;
       this.progressNanos = stamp;
     }
 
@@ -159,23 +159,23 @@ public final class Barrier {
   /// Waits until each other node knows the subscriptions of this one, or has lost its lease.
   ///
   /// @param durable whether a subscription has changed in the state, which the others must apply
-  synchronized void announce(boolean durable, Runnable then) {
+  synchronized void announce(boolean durable, Runnable onDone) {
     if (durable) {
       subscribedHere = applied;
     }
-    var request = new Request(stamp(), Frame.ANNOUNCE, then);
+    var request = new Request(stamp(), Frame.ANNOUNCE, onDone);
     ask(request, announcement(request.stamp));
   }
 
   /// Waits until this node has everything that clients have sent to other nodes so far.
-  synchronized void catchUp(Runnable then) {
-    var request = new Request(stamp(), Frame.CATCH_UP, then);
+  synchronized void catchUp(Runnable onDone) {
+    var request = new Request(stamp(), Frame.CATCH_UP, onDone);
     ask(request, Frame.CATCH_UP.begin().u8(request.stamp).copy());
   }
 
   /// Waits until an older connection of the client on another node has released its session.
-  synchronized void takeOver(String clientId, Runnable then) {
-    var request = new Request(stamp(), Frame.TAKE_OVER, then);
+  synchronized void takeOver(String clientId, Runnable onDone) {
+    var request = new Request(stamp(), Frame.TAKE_OVER, onDone);
     ask(request, Frame.TAKE_OVER.begin().u8(request.stamp).sized(clientId).copy());
   }
 
@@ -287,8 +287,8 @@ public final class Barrier {
   }
 
   /// Waits until this node has applied a position.
-  synchronized void afterApplying(long position, Runnable then) {
-    var request = new Request(stamp(), Frame.AFTER, then);
+  synchronized void afterApplying(long position, Runnable onDone) {
+    var request = new Request(stamp(), Frame.AFTER, onDone);
     request.position = position;
     requests.put(request.stamp, request);
     onFewerMissing(request);

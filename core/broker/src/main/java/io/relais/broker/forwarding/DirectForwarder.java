@@ -152,9 +152,9 @@ public final class DirectForwarder {
       Turn turn = sent.remove();
       bytes -= turn.bytes;
       hasFailed |= !turn.missing.isEmpty();
-      for (var one : turn.messages) {
+      for (var forward : turn.messages) {
         try {
-          one.sender.onSettled(turn.isConfirmedBy(one.nodes));
+          forward.sender.onSettled(turn.isConfirmedBy(forward.nodes));
         } catch (RuntimeException e) { // must not hold up the other publishers
           LOG.error("A message is not acknowledged because of an internal error", e);
         }

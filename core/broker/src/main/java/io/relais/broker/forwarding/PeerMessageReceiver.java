@@ -91,8 +91,8 @@ final class PeerMessageReceiver {
     }
     // Confirm after the turn, so that nothing sent after the acknowledgement overtakes these
     // messages.
-    byte[] crossed = Frame.FORWARD_CONFIRMED.begin().variable(loop).u8(turn).copy();
-    to.loop().eventLoop().execute(() -> bus.send(from.name, crossed, false));
+    byte[] confirmation = Frame.FORWARD_CONFIRMED.begin().variable(loop).u8(turn).copy();
+    to.loop().eventLoop().execute(() -> bus.send(from.name, confirmation, false));
   }
 
   void onForwardConfirmed(RemoteNode from, int loop, long turn) {

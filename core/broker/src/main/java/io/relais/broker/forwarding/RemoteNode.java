@@ -76,8 +76,8 @@ public final class RemoteNode implements RemoteSubscriber {
     return confirms;
   }
 
-  void setConfirms(boolean does) {
-    confirms = does;
+  void setConfirms(boolean supported) {
+    confirms = supported;
   }
 
   /// Whether to deliver a [Frame#FORWARD] from the remote node. The messages of a skipped frame
@@ -87,11 +87,11 @@ public final class RemoteNode implements RemoteSubscriber {
   /// @param previous the turn that must have been delivered before; 0: none
   /// @param isRecent whether the frame is too recent to have timed out on the sender
   boolean takes(int loop, long turn, long previous, boolean isRecent) {
-    boolean takes = isRecent && (previous == 0 || previous == taken.getOrDefault(loop, 0L));
-    if (takes) {
+    boolean isAccepted = isRecent && (previous == 0 || previous == taken.getOrDefault(loop, 0L));
+    if (isAccepted) {
       taken.put(loop, turn);
     }
-    return takes;
+    return isAccepted;
   }
 
   @Override

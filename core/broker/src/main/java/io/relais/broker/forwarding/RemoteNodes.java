@@ -96,7 +96,9 @@ public final class RemoteNodes implements Bus.Receiver {
         distributor -> distributor.afterFlush(forwarder(distributor.loop())::flush));
     this.arrivals = new PeerMessageReceiver(distributors, forwarders, barrier, bus);
     this.requests =
-        distributors.stream().map(one -> new TurnRequests(one.loop(), barrier)).toList();
+        distributors.stream()
+            .map(distributor -> new TurnRequests(distributor.loop(), barrier))
+            .toList();
   }
 
   public DirectForwarder forwarder(Loop loop) {
@@ -315,30 +317,30 @@ public final class RemoteNodes implements Bus.Receiver {
   /// Runs a task on the loop when messages from all nodes reach the subscribers of this one.
   ///
   /// @param durable whether a subscription has changed in the state
-  public void afterAllKnow(boolean durable, Loop loop, Runnable then) {
+  public void afterAllKnow(boolean durable, Loop loop, Runnable task) {
     if (shared) {
-      requests.get(loop.index()).announce(durable, then);
+      requests.get(loop.index()).announce(durable, task);
     } else {
-      then.run();
+      task.run();
     }
   }
 
   /// Runs a task on the loop when what was published on other nodes has been stored and delivered
   /// here.
-  public void afterCatchingUp(Loop loop, Runnable then) {
+  public void afterCatchingUp(Loop loop, Runnable task) {
     if (shared) {
-      requests.get(loop.index()).catchUp(then);
+      requests.get(loop.index()).catchUp(task);
     } else {
-      then.run();
+      task.run();
     }
   }
 
   /// Runs a task on the loop when the client has no session on another node any more.
-  public void afterRelease(String clientId, Loop loop, Runnable then) {
+  public void afterRelease(String clientId, Loop loop, Runnable task) {
     if (shared) {
-      requests.get(loop.index()).takeOver(clientId, then);
+      requests.get(loop.index()).takeOver(clientId, task);
     } else {
-      then.run();
+      task.run();
     }
   }
 
@@ -361,13 +363,13 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Tracks a message until the chosen node confirms it. Only remote nodes need tracking, because
   /// only they can fail while this node keeps running.
-  public void trackUnconfirmed(String node, UnconfirmedMessages.Entry one) {
+  public void trackUnconfirmed(String node, UnconfirmedMessages.Entry entry) {
     if (node.equals(store.node()) || node.equals(Command.Served.BY_QUEUE)) {
       return;
     }
     RemoteNode to = nodes.get(node);
-    if (to == null || !to.unconfirmed.add(one)) {
-      chooseAgain(one);
+    if (to == null || !to.unconfirmed.add(entry)) {
+      chooseAgain(entry);
     }
   }
 
@@ -381,8 +383,8 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Chooses another member because the chosen node is down. That node may already have delivered
   /// the message, so a QoS 2 message is dropped to avoid a duplicate.
-  private void chooseAgain(UnconfirmedMessages.Entry one) {
-    Message message = one.message();
+  private void chooseAgain(UnconfirmedMessages.Entry entry) {
+    Message message = entry.message();
     Distributor to =
         distributors.get(Math.floorMod(message.topic().hashCode(), distributors.size()));
     Loop loop = to.loop();
@@ -390,7 +392,7 @@ public final class RemoteNodes implements Bus.Receiver {
         .execute(
             () -> {
               if (message.qos() == 1) {
-                to.chooseAgain(message, one.group());
+                to.chooseAgain(message, entry.group());
               } else {
                 loop.dropped(DropReason.NO_MEMBER, null, message, message.qos());
               }

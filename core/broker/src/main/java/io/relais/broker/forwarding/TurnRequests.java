@@ -29,20 +29,20 @@ final class TurnRequests {
   }
 
   /// See [Barrier#announce].
-  void announce(boolean durable, Runnable then) {
+  void announce(boolean durable, Runnable onDone) {
     isDurable |= durable;
-    add(announcing, then);
+    add(announcing, onDone);
   }
 
   /// See [Barrier#catchUp].
-  void catchUp(Runnable then) {
-    add(catchingUp, then);
+  void catchUp(Runnable onDone) {
+    add(catchingUp, onDone);
   }
 
   /// See [Barrier#takeOver]. Each takeover is a separate request, because an old connection can
   /// take seconds to close. The requests are still sent together.
-  void takeOver(String clientId, Runnable then) {
-    add(takeOvers, () -> barrier.takeOver(clientId, () -> loop.eventLoop().execute(then)));
+  void takeOver(String clientId, Runnable onDone) {
+    add(takeOvers, () -> barrier.takeOver(clientId, () -> loop.eventLoop().execute(onDone)));
   }
 
   private void add(List<Runnable> to, Runnable task) {
@@ -71,9 +71,9 @@ final class TurnRequests {
     List<Runnable> all = List.copyOf(waiting);
     waiting.clear();
     return () -> {
-      for (Runnable one : all) {
+      for (Runnable task : all) {
         try {
-          one.run();
+          task.run();
         } catch (RuntimeException e) { // must not hold up the clients behind it
           LOG.error("A client gets no response because of an internal error", e);
         }

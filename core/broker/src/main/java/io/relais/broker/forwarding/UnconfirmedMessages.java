@@ -23,10 +23,10 @@ public final class UnconfirmedMessages {
   private boolean open = true; // the link to the node
 
   /// @return false if there is no link to the node, so its failure would go undetected
-  synchronized boolean add(Entry one) {
-    if (open && one.position > reached) {
-      entries.add(one);
-      bytes += one.message.bytes();
+  synchronized boolean add(Entry entry) {
+    if (open && entry.position > reached) {
+      entries.add(entry);
+      bytes += entry.message.bytes();
       while (bytes > BYTES_MAX) {
         removeFirst();
       }

@@ -80,8 +80,8 @@ public final class ClusterPaths implements PublishPaths {
   }
 
   @Override
-  public void end(Runnable then) {
-    afterPendingForwards(then);
+  public void end(Runnable onDone) {
+    afterPendingForwards(onDone);
   }
 
   @Override
@@ -123,11 +123,11 @@ public final class ClusterPaths implements PublishPaths {
   }
 
   @Override
-  public void afterForwarding(int qos, Runnable then) {
+  public void afterForwarding(int qos, Runnable task) {
     connection.pause(PauseReason.ORDER);
     Runnable proceed =
         () -> {
-          then.run();
+          task.run();
           connection.resume(PauseReason.ORDER);
         };
     if (qos == 1) {
@@ -139,12 +139,12 @@ public final class ClusterPaths implements PublishPaths {
     remote.afterCatchingUp(loop, proceed);
   }
 
-  private void afterPendingForwards(Runnable then) {
+  private void afterPendingForwards(Runnable task) {
     if (unconfirmedForwards == 0) {
-      then.run();
+      task.run();
     } else {
       afterPendingForwards = new ArrayList<>(afterPendingForwards);
-      afterPendingForwards.add(then);
+      afterPendingForwards.add(task);
     }
   }
 
@@ -178,10 +178,10 @@ public final class ClusterPaths implements PublishPaths {
       followers[qos] = 0;
       return true;
     }
-    boolean isFar = qos > 0 && route.hasOtherNodes();
-    if (mustStore || !isComplete || isFar && (qos == 2 || !canForward(route))) {
+    boolean needsOtherNodes = qos > 0 && route.hasOtherNodes();
+    if (mustStore || !isComplete || needsOtherNodes && (qos == 2 || !canForward(route))) {
       followers[qos] = 0;
-    } else if (!isFar && inLog[qos] == 0
+    } else if (!needsOtherNodes && inLog[qos] == 0
         || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
       // Without a majority, QoS 0 keeps flowing.
       if (route.hasOtherNodes()) {
@@ -206,17 +206,17 @@ public final class ClusterPaths implements PublishPaths {
       Route route,
       ChosenMembers members,
       @Nullable MessageTrace trace,
-      Consumer<Outcome> answered) {
+      Consumer<Outcome> onOutcome) {
     Message message = append.message();
     if (message.qos() != 1 || !forwardsCurrent) {
-      log(append, series, to -> to.distributeStored(message, route, members, trace), answered);
+      log(append, series, to -> to.distributeStored(message, route, members, trace), onOutcome);
       return;
     }
     unconfirmedForwards++;
     forwarder.add(
         distributor.delivery(),
         route.nodes(),
-        isConfirmed -> onSettled(isConfirmed, append, series, answered));
+        isConfirmed -> onSettled(isConfirmed, append, series, onOutcome));
     distributor.distribute(route, members, true);
   }
 
@@ -225,7 +225,7 @@ public final class ClusterPaths implements PublishPaths {
       Command.Append append,
       Lane.@Nullable Series series,
       Consumer<Distributor> send,
-      Consumer<Outcome> answered) {
+      Consumer<Outcome> onOutcome) {
     applied.append(
         loop,
         append,
@@ -233,7 +233,7 @@ public final class ClusterPaths implements PublishPaths {
         send,
         outcome -> {
           stored = remote.applied(); // on other nodes, later messages must not overtake this one
-          answered.accept(outcome);
+          onOutcome.accept(outcome);
         },
         () -> {
           onPassed(append.message().qos());
@@ -245,13 +245,13 @@ public final class ClusterPaths implements PublishPaths {
       boolean isConfirmed,
       Command.Append append,
       Lane.@Nullable Series series,
-      Consumer<Outcome> answered) {
+      Consumer<Outcome> onOutcome) {
     if (isConfirmed && !resends) {
-      answered.accept(FORWARD_CONFIRMED);
+      onOutcome.accept(FORWARD_CONFIRMED);
     } else {
       resends = true;
       inLog[1]++;
-      log(append, series, unused -> {}, answered); // already delivered on this node
+      log(append, series, unused -> {}, onOutcome); // already delivered on this node
     }
     if (--unconfirmedForwards == 0) {
       resends = false;

@@ -96,10 +96,10 @@ public final class Inbound {
 
   /// The connection has ended.
   ///
-  /// @param then see [PublishPaths#end]
-  public void end(Runnable then) {
+  /// @param onDone see [PublishPaths#end]
+  public void end(Runnable onDone) {
     topics.end();
-    paths.end(then);
+    paths.end(onDone);
   }
 
   /// The access rules may have changed.
@@ -239,23 +239,25 @@ public final class Inbound {
   /// Refuses a PUBLISH that exceeds the packet size, and whose payload was not received.
   ///
   /// @param start the fields before the payload
-  /// @param why null: the payload alone exceeds its limit
+  /// @param detail null: the payload alone exceeds its limit
   /// @return the error that ends the connection
-  public MalformedPacket refuseUnread(PublishView start, int payloadBytes, @Nullable String why) {
+  public MalformedPacket refuseUnread(
+      PublishView start, int payloadBytes, @Nullable String detail) {
     assert loop.inEventLoop();
     observer().onReceived(0);
-    return refuseTooLarge(start, payloadBytes, why == null ? payloadTooLarge(payloadBytes) : why);
+    return refuseTooLarge(
+        start, payloadBytes, detail == null ? payloadTooLarge(payloadBytes) : detail);
   }
 
   /// The same if not even the topic could be read.
   ///
   /// @param header the first byte of the packet
-  public MalformedPacket refuseUnread(byte header, int packetBytes, String why) {
+  public MalformedPacket refuseUnread(byte header, int packetBytes, String detail) {
     assert loop.inEventLoop();
     observer().onReceived(0);
     var publish =
         new TracedPublish(clientId, "", header >> 1 & 3, (header & 1) != 0, 0, packetBytes);
-    return refuseTooLarge(publish, null, why);
+    return refuseTooLarge(publish, null, detail);
   }
 
   private String payloadTooLarge(int payloadBytes) {
@@ -263,7 +265,7 @@ public final class Inbound {
         .formatted(payloadBytes, connection.payloadBytesMax(), connection.payloadSetting());
   }
 
-  private MalformedPacket refuseTooLarge(PublishView view, int payloadBytes, String why) {
+  private MalformedPacket refuseTooLarge(PublishView view, int payloadBytes, String detail) {
     Route route;
     try {
       route = topics.route(view);
@@ -274,13 +276,14 @@ public final class Inbound {
     var publish =
         new TracedPublish(
             clientId, topic, view.qos(), view.retain(), view.packetId(), payloadBytes);
-    return refuseTooLarge(publish, route, why);
+    return refuseTooLarge(publish, route, detail);
   }
 
-  private MalformedPacket refuseTooLarge(TracedPublish publish, @Nullable Route route, String why) {
+  private MalformedPacket refuseTooLarge(
+      TracedPublish publish, @Nullable Route route, String detail) {
     loop.counters().increment(Counter.PUBLISH_REFUSED);
-    observer().onTooLarge(publish, route, why);
-    return new MalformedPacket(ReasonCode.PACKET_TOO_LARGE, why);
+    observer().onTooLarge(publish, route, detail);
+    return new MalformedPacket(ReasonCode.PACKET_TOO_LARGE, detail);
   }
 
   // ---- access rules
@@ -332,22 +335,26 @@ public final class Inbound {
   ///
   /// @param version the version of the access rules that produced the verdict
   private void onVerdict(
-      Policy.Verdict verdict, int version, @Nullable Message waited, Route route, int packetId) {
+      Policy.Verdict verdict,
+      int version,
+      @Nullable Message pendingMessage,
+      Route route,
+      int packetId) {
     assert loop.inEventLoop();
-    if (!session.isOpen() || waited == null) {
+    if (!session.isOpen() || pendingMessage == null) {
       return;
     }
     Delivery delivery = distributor.delivery();
-    delivery.begin(waited, loop.nowMillis());
+    delivery.begin(pendingMessage, loop.nowMillis());
     boolean isCurrent = version == session.policyVersion(); // false if the rules have changed
-    Policy.Verdict now = isCurrent ? verdict : authorize(delivery, route, packetId);
+    Policy.Verdict currentVerdict = isCurrent ? verdict : authorize(delivery, route, packetId);
     if (isCurrent && verdict == Policy.Verdict.ALLOW) {
       rememberAllowed(delivery, route);
     }
     // Clients may have subscribed meanwhile.
     Route current =
         distributor.router().isValid(route) ? route : distributor.router().renewed(route);
-    boolean waits = act(now, delivery, current, packetId);
+    boolean waits = act(currentVerdict, delivery, current, packetId);
     delivery.end();
     if (!waits) {
       connection.resume(PauseReason.POLICY);
@@ -367,27 +374,27 @@ public final class Inbound {
       case FAILED -> onUndecided(route.topic(), delivery.qos(), ConnectionControl.POLICY_FAILED);
       case DENY -> {
         observer().onDenied(delivery, route, packetId);
-        String why = "not authorized to publish to this topic";
-        refuse(delivery.qos(), packetId, ReasonCode.NOT_AUTHORIZED, why);
+        String detail = "not authorized to publish to this topic";
+        refuse(delivery.qos(), packetId, ReasonCode.NOT_AUTHORIZED, detail);
       }
       case LATER -> connection.pause(PauseReason.POLICY);
     }
     return verdict == Policy.Verdict.LATER;
   }
 
-  private void intercept(Interception by, Message message, int packetId) {
+  private void intercept(Interception interceptors, Message message, int packetId) {
     connection.pause(PauseReason.POLICY);
-    by.intercept(
+    interceptors.intercept(
         session.client(),
         message,
         connection.payloadBytesMax(),
         result -> loop.eventLoop().execute(() -> onIntercepted(result, message, packetId)));
   }
 
-  private void onIntercepted(Interception.Result result, Message given, int packetId) {
+  private void onIntercepted(Interception.Result result, Message original, int packetId) {
     assert loop.inEventLoop();
     if (!session.isOpen()) {
-      loop.dropped(DropReason.SESSION_ENDED, null, given, given.qos());
+      loop.dropped(DropReason.SESSION_ENDED, null, original, original.qos());
       return;
     }
     switch (result) {
@@ -401,10 +408,11 @@ public final class Inbound {
           return;
         }
       }
-      case Interception.Failed(String why) -> onUndecided(given.topic(), given.qos(), why);
-      case Interception.Refused(ReasonCode reason, String why) -> {
-        observer().onRefused(given.topic(), reason, why);
-        refuse(given.qos(), packetId, reason, why);
+      case Interception.Failed(String detail) ->
+          onUndecided(original.topic(), original.qos(), detail);
+      case Interception.Refused(ReasonCode reason, String detail) -> {
+        observer().onRefused(original.topic(), reason, detail);
+        refuse(original.qos(), packetId, reason, detail);
       }
     }
     connection.resume(PauseReason.POLICY);
@@ -444,17 +452,17 @@ public final class Inbound {
 
   /// A policy or interceptor has failed. Closes the connection only at QoS 1 and 2, because a
   /// client would not resend a QoS 0 message after reconnecting.
-  private void onUndecided(String topic, int qos, String why) {
+  private void onUndecided(String topic, int qos, String detail) {
     loop.counters().increment(Counter.PUBLISH_REFUSED);
-    observer().onRefused(topic, ReasonCode.SERVER_UNAVAILABLE, why);
+    observer().onRefused(topic, ReasonCode.SERVER_UNAVAILABLE, detail);
     if (qos > 0) {
-      acks.closeUndecided(why);
+      acks.closeUndecided(detail);
     }
   }
 
-  private void refuse(int qos, int packetId, ReasonCode reason, String why) {
+  private void refuse(int qos, int packetId, ReasonCode reason, String detail) {
     loop.counters().increment(Counter.PUBLISH_REFUSED);
-    acks.refuse(qos, packetId, reason, why);
+    acks.refuse(qos, packetId, reason, detail);
   }
 
   // ---- sending
@@ -501,14 +509,14 @@ public final class Inbound {
     return writeWait;
   }
 
-  private void publishAfterWait(Message waited, Route route, int packetId) {
+  private void publishAfterWait(Message pendingMessage, Route route, int packetId) {
     assert loop.inEventLoop();
     if (!session.isOpen()) {
-      loop.dropped(DropReason.SESSION_ENDED, null, waited, waited.qos());
+      loop.dropped(DropReason.SESSION_ENDED, null, pendingMessage, pendingMessage.qos());
       return;
     }
     Delivery delivery = distributor.delivery();
-    delivery.begin(waited, loop.nowMillis());
+    delivery.begin(pendingMessage, loop.nowMillis());
     publish(delivery, distributor.router().renewed(route), packetId);
     delivery.end();
   }

@@ -115,28 +115,34 @@ final class PublishAcks {
       int qos,
       int packetId,
       ReasonCode reason,
-      @Nullable AckLevel asked,
+      @Nullable AckLevel requestedLevel,
       @Nullable MessageTrace trace) {
     if (trace != null) {
       trace.acknowledged(reason);
     }
-    if (waiting.isEmpty() && asked == null) {
+    if (waiting.isEmpty() && requestedLevel == null) {
       out.writeAck(
           qos == 1 ? PacketType.PUBACK : PacketType.PUBREC, packetId, reason.code(), version);
       return;
     }
-    send(ack(qos, packetId, reason, asked == null ? Properties.NONE : AckLevel.RECEIVED.answer()));
+    send(
+        ack(
+            qos,
+            packetId,
+            reason,
+            requestedLevel == null ? Properties.NONE : AckLevel.RECEIVED.answer()));
   }
 
   /// Acknowledges a retransmitted QoS 2 message. [MQTT-4.3.3-10]
-  void repeat(int packetId, @Nullable AckLevel asked) {
-    Properties least = asked == null ? Properties.NONE : AckLevel.RECEIVED.answer();
-    send(new Packet.Pubrec(packetId, ReasonCode.SUCCESS, least));
+  void repeat(int packetId, @Nullable AckLevel requestedLevel) {
+    Properties levelProperties =
+        requestedLevel == null ? Properties.NONE : AckLevel.RECEIVED.answer();
+    send(new Packet.Pubrec(packetId, ReasonCode.SUCCESS, levelProperties));
   }
 
   /// Refuses a message. MQTT 5.0 tells the client why. 3.x cannot, so the client gets a normal
   /// acknowledgement. [v3:MQTT-3.3.5-2]
-  void refuse(int qos, int packetId, ReasonCode reason, String why) {
+  void refuse(int qos, int packetId, ReasonCode reason, String detail) {
     if (qos == 0) {
       return;
     }
@@ -144,14 +150,14 @@ final class PublishAcks {
       openIds.set(packetId); // the exchange continues as if the message had been accepted
     }
     Properties properties =
-        v5 ? Properties.builder().add(Property.REASON_STRING, why).build() : Properties.NONE;
+        v5 ? Properties.builder().add(Property.REASON_STRING, detail).build() : Properties.NONE;
     send(ack(qos, packetId, reason, properties)); // [MQTT-4.3.3-9]
   }
 
   /// Ends the connection when the earlier messages are acknowledged, so that the client does not
   /// resend them.
-  void closeUndecided(String why) {
-    undecided = why;
+  void closeUndecided(String detail) {
+    undecided = detail;
     connection.pause(PauseReason.ANSWER);
     sendAcks();
   }
@@ -174,13 +180,13 @@ final class PublishAcks {
       int qos,
       int packetId,
       AckLevel required,
-      @Nullable AckLevel asked,
+      @Nullable AckLevel requestedLevel,
       boolean survives,
       @Nullable MessageTrace trace) {
     boolean waits = qos > 0 && required != AckLevel.RECEIVED;
     long ticket = waits ? reserve() : Owed.NO_TICKET;
     long sinceNanos = waits ? loop.ackSinceNanos() : 0;
-    return new Owed(qos, packetId, ticket, asked, survives, sinceNanos, trace);
+    return new Owed(qos, packetId, ticket, requestedLevel, survives, sinceNanos, trace);
   }
 
   /// Acknowledges before the store responds.
@@ -241,17 +247,17 @@ final class PublishAcks {
 
   /// Refuses the message of a 3.x client by ending its connection. The earlier messages are
   /// acknowledged first, so that the client does not resend them.
-  void closeRefused(Owed owed, ReasonCode reason, String why) {
+  void closeRefused(Owed owed, ReasonCode reason, String detail) {
     if (refusal == null || owed.ticket() < refusal.ticket) {
-      refusal = new Refusal(owed.ticket(), reason, why);
+      refusal = new Refusal(owed.ticket(), reason, detail);
     }
     connection.pause(PauseReason.ANSWER);
     sendAcks();
   }
 
   private void readOn() {
-    int few = receiveMaximum / 2 + 1;
-    if (waiting.size() < few && ahead < few) {
+    int resumeThreshold = receiveMaximum / 2 + 1;
+    if (waiting.size() < resumeThreshold && ahead < resumeThreshold) {
       connection.resume(PauseReason.ACKS);
     }
   }

@@ -99,24 +99,24 @@ final class PublishObserver {
   }
 
   /// @param route null if the topic is unknown
-  void onTooLarge(TracedPublish publish, @Nullable Route route, String why) {
-    tracing.tooLarge(session, publish, route, why);
+  void onTooLarge(TracedPublish publish, @Nullable Route route, String detail) {
+    tracing.tooLarge(session, publish, route, detail);
     traffic.allowRefusal(); // it ends the connection, so it matters more than an earlier refusal
-    onRefused(publish.topic(), ReasonCode.PACKET_TOO_LARGE, why);
+    onRefused(publish.topic(), ReasonCode.PACKET_TOO_LARGE, detail);
   }
 
-  void onRefused(String topic, ReasonCode reason, String why) {
-    show(topic, reason, () -> why);
+  void onRefused(String topic, ReasonCode reason, String detail) {
+    show(topic, reason, () -> detail);
   }
 
   /// Shows a refused message to operators: every refusal while an operator is watching, otherwise a
   /// sample.
-  private void show(String topic, ReasonCode reason, Supplier<String> why) {
+  private void show(String topic, ReasonCode reason, Supplier<String> detailSupplier) {
     boolean isSample = devices.wantsRefusedMessage() && traffic.takeRefusal();
     if (!isSample && !connection.trace().isWatched()) {
       return;
     }
-    String detail = why.get();
+    String detail = detailSupplier.get();
     connection.trace().refusedMessage(topic, detail);
     if (isSample) {
       devices.onRefusedMessage(

@@ -22,8 +22,8 @@ public interface PublishPaths {
 
   /// The connection has ended.
   ///
-  /// @param then runs when none of the publisher's messages can need the store any more
-  void end(Runnable then);
+  /// @param onDone runs when none of the publisher's messages can need the store any more
+  void end(Runnable onDone);
 
   /// Whether a message must wait for [#afterForwarding].
   ///
@@ -32,7 +32,7 @@ public interface PublishPaths {
 
   /// Runs a task when other nodes have delivered the publisher's earlier messages of this QoS.
   /// Until then, the publisher is paused.
-  void afterForwarding(int qos, Runnable then);
+  void afterForwarding(int qos, Runnable task);
 
   /// Whether a subscriber could get a message before earlier ones of a higher QoS, which still wait
   /// for the store or for other nodes.
@@ -56,14 +56,14 @@ public interface PublishPaths {
 
   /// Submits the loop's current message, and ensures that connected subscribers get it.
   ///
-  /// @param answered gets the outcome
+  /// @param onOutcome gets the outcome
   void append(
       Command.Append append,
       Lane.@Nullable Series series,
       Route route,
       ChosenMembers members,
       @Nullable MessageTrace trace,
-      Consumer<Outcome> answered);
+      Consumer<Outcome> onOutcome);
 
   /// The cluster has had no majority for some seconds.
   void onSilentStore();

@@ -117,14 +117,15 @@ public final class PublishedTopics {
   }
 
   /// @return the new topic, or null if it does not change
-  private byte @Nullable [] rewrite(Rewriter by, PublishView view, byte[] array, int start, int end)
+  private byte @Nullable [] rewrite(
+      Rewriter activeRewriter, PublishView view, byte[] array, int start, int end)
       throws MalformedPacket {
-    Rewriter.Known known = by.find(array, start, end);
+    Rewriter.Known known = activeRewriter.find(array, start, end);
     if (known == null) {
       if (array == view.array()) {
         view.checkTopic();
       }
-      known = by.of(array, start, end);
+      known = activeRewriter.of(array, start, end);
     }
     rewritten = known.to() != null;
     refusal = known.refused();
@@ -134,15 +135,15 @@ public final class PublishedTopics {
   /// @return the topic of the alias, or null if the PUBLISH contains the topic
   private byte @Nullable [] alias(int alias, byte[] array, int start, int end, PublishView view)
       throws MalformedPacket {
-    int most = settings.limits().topicAlias();
-    if (alias > most) { // [MQTT-3.2.2-17]
+    int maxAlias = settings.limits().topicAlias();
+    if (alias > maxAlias) { // [MQTT-3.2.2-17]
       throw new MalformedPacket(
           ReasonCode.TOPIC_ALIAS_INVALID,
-          "Topic alias " + alias + " is above the maximum of " + most);
+          "Topic alias " + alias + " is above the maximum of " + maxAlias);
     }
     byte @Nullable [] @Nullable [] table = aliases;
     if (table == null) {
-      table = new byte[most + 1][];
+      table = new byte[maxAlias + 1][];
       aliases = table;
     }
     if (end > start) {
@@ -167,12 +168,13 @@ public final class PublishedTopics {
   }
 
   private void checkLevels(String topic) throws MalformedPacket {
-    int most = settings.limits().topicLevels();
+    int maxLevels = settings.limits().topicLevels();
     int levels = Topics.levels(topic);
-    if (levels > most) {
+    if (levels > maxLevels) {
       throw new MalformedPacket(
           ReasonCode.TOPIC_NAME_INVALID,
-          "The topic has %d levels, the limit is %d (limits.topic-levels)".formatted(levels, most));
+          "The topic has %d levels, the limit is %d (limits.topic-levels)"
+              .formatted(levels, maxLevels));
     }
   }
 }

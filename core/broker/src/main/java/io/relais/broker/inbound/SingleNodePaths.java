@@ -35,8 +35,8 @@ public final class SingleNodePaths implements PublishPaths {
   public void open() {}
 
   @Override
-  public void end(Runnable then) {
-    then.run();
+  public void end(Runnable onDone) {
+    onDone.run();
   }
 
   @Override
@@ -45,8 +45,8 @@ public final class SingleNodePaths implements PublishPaths {
   }
 
   @Override
-  public void afterForwarding(int qos, Runnable then) {
-    then.run();
+  public void afterForwarding(int qos, Runnable task) {
+    task.run();
   }
 
   @Override
@@ -90,13 +90,13 @@ public final class SingleNodePaths implements PublishPaths {
       Route route,
       ChosenMembers members,
       @Nullable MessageTrace trace,
-      Consumer<Outcome> answered) {
+      Consumer<Outcome> onOutcome) {
     int qos = append.message().qos();
     inTransit[qos]++;
     Consumer<Outcome> stored =
         outcome -> {
           inTransit[qos]--;
-          answered.accept(outcome);
+          onOutcome.accept(outcome);
           writeObserver.run();
         };
     if (qos == 2) {

@@ -193,8 +193,8 @@ final class StoreSubmitter {
     switch (outcome) {
       case Outcome.Appended appended -> {
         if (owed.qos() > 0) {
-          boolean nobody = unmatched && !appended.duplicate() && appended.matched() == 0;
-          acks.complete(owed, acks.successReason(nobody), level(owed, appended));
+          boolean hasNoSubscribers = unmatched && !appended.duplicate() && appended.matched() == 0;
+          acks.complete(owed, acks.successReason(hasNoSubscribers), level(owed, appended));
         }
       }
       case Outcome.Refused refused -> onRefused(refused, message, owed);
@@ -212,8 +212,9 @@ final class StoreSubmitter {
     if (owed.qos() > 0 && !v5) {
       acks.closeRefused(owed, refused.reason(), refused.why());
     } else if (owed.qos() > 0) {
-      Properties why = Properties.builder().add(Property.REASON_STRING, refused.why()).build();
-      acks.complete(owed, refused.reason(), why);
+      Properties properties =
+          Properties.builder().add(Property.REASON_STRING, refused.why()).build();
+      acks.complete(owed, refused.reason(), properties);
     }
   }
 

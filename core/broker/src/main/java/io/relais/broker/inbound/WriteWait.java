@@ -59,12 +59,12 @@ final class WriteWait {
       return;
     }
     hasGivenUp = false;
-    Held waited = held;
-    if (waited == null) {
+    Held pending = held;
+    if (pending == null) {
       return;
     }
     loop.updateTime();
-    long waitedMillis = Math.max(1, loop.nowMillis() - waited.sinceMillis);
+    long waitedMillis = Math.max(1, loop.nowMillis() - pending.sinceMillis);
     release();
     if (paths.hasWrites()) { // more writes arrived during the wait
       shareUsedUntilMillis =
@@ -79,11 +79,11 @@ final class WriteWait {
   }
 
   private void release() {
-    Held waited = held;
-    if (waited != null) {
+    Held pending = held;
+    if (pending != null) {
       held = null;
-      waited.timeout.cancel(false);
-      waited.publish.run();
+      pending.timeout.cancel(false);
+      pending.publish.run();
       connection.resume(PauseReason.WRITE);
     }
   }

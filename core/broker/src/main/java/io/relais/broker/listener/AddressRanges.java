@@ -17,8 +17,8 @@ final class AddressRanges {
   }
 
   /// @throws IllegalArgumentException if a text is invalid. The message says why
-  static AddressRanges parse(List<String> texts) {
-    return new AddressRanges(texts.stream().map(AddressRange::parse).toList());
+  static AddressRanges parse(List<String> rangeStrings) {
+    return new AddressRanges(rangeStrings.stream().map(AddressRange::parse).toList());
   }
 
   boolean contains(@Nullable SocketAddress address) {

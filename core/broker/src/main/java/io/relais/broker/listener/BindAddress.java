@@ -35,12 +35,12 @@ public record BindAddress(String host, int port) {
     return new BindAddress(host.isEmpty() ? "*" : host, port);
   }
 
-  private static IllegalArgumentException malformed(String text, String why) {
+  private static IllegalArgumentException malformed(String text, String reason) {
     return new IllegalArgumentException(
         "bind address '"
             + text
             + "': "
-            + why
+            + reason
             + "; write host:port, such as 127.0.0.1:1883, [::1]:1883 or *:1883");
   }
 

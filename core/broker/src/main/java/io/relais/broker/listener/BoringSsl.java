@@ -74,9 +74,9 @@ final class BoringSsl {
       // Without a suite of TLS 1.2, BoringSSL would offer its own choice.
       if (settings.versions().contains("TLSv1.2") && !SUITES_OF_TLS_13.containsAll(known)) {
         // With all versions, so that no client is talked down to TLS 1.2.
-        SslContext own = context(known, settings.versions());
-        engines.add(own::newHandler);
-        ((OpenSslSessionContext) own.sessionContext()).setTicketKeys();
+        SslContext tls12Context = context(known, settings.versions());
+        engines.add(tls12Context::newHandler);
+        ((OpenSslSessionContext) tls12Context.sessionContext()).setTicketKeys();
       }
     } catch (IOException e) {
       LOG.info(
@@ -132,12 +132,12 @@ final class BoringSsl {
     }
   }
 
-  private OpenSslSessionTicketKey key(long ofDay) {
+  private OpenSslSessionTicketKey key(long dayNumber) {
     try {
       Mac mac = Mac.getInstance("HmacSHA384");
       mac.init(new SecretKeySpec(identity.key().getEncoded(), mac.getAlgorithm()));
       mac.update(identity.chain().getFirst().getEncoded());
-      String purpose = "relais tickets " + ofDay;
+      String purpose = "relais tickets " + dayNumber;
       byte[] bits = mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
       return new OpenSslSessionTicketKey(
           Arrays.copyOfRange(bits, 0, 16),

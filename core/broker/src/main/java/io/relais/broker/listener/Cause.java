@@ -66,8 +66,8 @@ public record Cause(String why, String advice, @Nullable String clientId) {
     }
   }
 
-  public Cause(String why, String advice) {
-    this(why, advice, null);
+  public Cause(String reason, String advice) {
+    this(reason, advice, null);
   }
 
   /// Both in one text.
@@ -84,19 +84,19 @@ public record Cause(String why, String advice, @Nullable String clientId) {
 
   /// @return null unless the first bytes of a client belong to another known protocol
   public static @Nullable Cause ofOtherProtocol(Protocol expected, byte[] array, int at, int end) {
-    Protocol spoken = protocol(array, at, end);
-    if (spoken == null || spoken == expected) {
+    Protocol detected = protocol(array, at, end);
+    if (detected == null || detected == expected) {
       return null;
     }
     String sent =
-        switch (spoken) {
-          case MQTT, TLS -> spoken.label;
+        switch (detected) {
+          case MQTT, TLS -> detected.label;
           case HTTP -> "HTTP or WebSocket";
           case PROXY -> "a PROXY header";
         };
     return new Cause(
         "it sent %s to a listener with %s".formatted(sent, expected.label),
-        advice(spoken, expected),
+        advice(detected, expected),
         PacketDecoder.connectClientId(array, at, end));
   }
 
@@ -115,11 +115,11 @@ public record Cause(String why, String advice, @Nullable String clientId) {
     };
   }
 
-  private static String advice(Protocol spoken, Protocol expected) {
-    if (spoken == Protocol.PROXY) {
+  private static String advice(Protocol detected, Protocol expected) {
+    if (detected == Protocol.PROXY) {
       return "Set proxy-protocol on the listener, or turn the header off in the proxy.";
     }
-    if (spoken == Protocol.TLS && expected != Protocol.PROXY) {
+    if (detected == Protocol.TLS && expected != Protocol.PROXY) {
       return "Turn off TLS in the client, or use the port of a listener with TLS.";
     }
     return switch (expected) {

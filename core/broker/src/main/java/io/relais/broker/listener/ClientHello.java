@@ -31,14 +31,14 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    ByteBuf come = (ByteBuf) message;
-    if (come.readableBytes() > bytes.maxWritableBytes()) {
-      come.release();
+    ByteBuf received = (ByteBuf) message;
+    if (received.readableBytes() > bytes.maxWritableBytes()) {
+      received.release();
       handshake.refuse(Refusal.TLS, TlsCauses.OTHER);
       return;
     }
-    bytes.writeBytes(come);
-    come.release();
+    bytes.writeBytes(received);
+    received.release();
     if (hadTurn || !handshake.hold(bytes.capacity())) {
       return;
     }

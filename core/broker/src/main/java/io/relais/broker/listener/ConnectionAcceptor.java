@@ -111,11 +111,11 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     Channel accepted = (Channel) message;
     counters.countAccepted();
-    Terms now = terms;
-    TokenBucket rate = now.rate;
+    Terms current = terms;
+    TokenBucket rate = current.rate;
     if (rate != null && !rate.take()) {
       refuse(ctx, accepted, Refusal.RATE);
-    } else if (open.get() >= now.settings.maximumConnections()) {
+    } else if (open.get() >= current.settings.maximumConnections()) {
       refuse(ctx, accepted, Refusal.LIMIT);
     } else {
       DescriptorGap.keepBehind(accepted);

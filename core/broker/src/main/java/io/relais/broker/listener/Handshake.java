@@ -160,8 +160,8 @@ final class Handshake implements HeldMemory.Holder {
     hasOurCertificate = true;
   }
 
-  void secured(@Nullable X509Certificate shown) {
-    certificate = shown;
+  void secured(@Nullable X509Certificate clientCertificate) {
+    certificate = clientCertificate;
     if (settings().transport().isWebSocket()) {
       WebSocketUpgrade.addTo(channel.pipeline(), this);
     } else {

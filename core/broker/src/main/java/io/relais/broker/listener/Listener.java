@@ -190,21 +190,22 @@ public final class Listener implements AutoCloseable {
       EventLoopGroup acceptor,
       EventLoopGroup loops,
       ChannelFactory<ServerChannel> serverChannels,
-      Beginning beginning) {
-    ServerBootstrap made =
+      Beginning initializer) {
+    ServerBootstrap server =
         new ServerBootstrap()
             .group(acceptor, loops)
             .channelFactory(serverChannels)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .handler(entrance)
-            .childHandler(beginning)
+            .childHandler(initializer)
             .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(
                 ChannelOption.WRITE_BUFFER_WATER_MARK,
                 new WriteBufferWaterMark(WRITE_LOW_BYTES, WRITE_HIGH_BYTES));
     return settings.transport() == Transport.UNIX
-        ? made
-        : made.option(ChannelOption.SO_REUSEADDR, true)
+        ? server
+        : server
+            .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true);
   }
 
@@ -370,13 +371,14 @@ public final class Listener implements AutoCloseable {
 
   /// Changes settings that need no new socket. Existing connections keep the old ones.
   ///
-  /// @param now settings for which [ListenerSettings#needsNoOtherSocket] is true
-  public void change(ListenerSettings now) {
-    if (!now.needsNoOtherSocket(settings)) {
-      throw new IllegalArgumentException("Listener " + now.name() + " would need another socket");
+  /// @param newSettings settings for which [ListenerSettings#needsNoOtherSocket] is true
+  public void change(ListenerSettings newSettings) {
+    if (!newSettings.needsNoOtherSocket(settings)) {
+      throw new IllegalArgumentException(
+          "Listener " + newSettings.name() + " would need another socket");
     }
-    settings = now;
-    entrance.change(now);
+    settings = newSettings;
+    entrance.change(newSettings);
   }
 
   /// Lets a web page check that it has reached this node, see [WebSocketUpgrade].

@@ -310,9 +310,9 @@ public record ListenerSettings(
             hasOwnPayloadLimit));
   }
 
-  private static void check(boolean right, String name, String sentence) {
-    if (!right) {
-      throw new IllegalArgumentException("listener " + name + ": " + sentence);
+  private static void check(boolean isValid, String name, String message) {
+    if (!isValid) {
+      throw new IllegalArgumentException("listener " + name + ": " + message);
     }
   }
 

@@ -76,14 +76,14 @@ final class OriginRule {
     if (Loopback.isHost(page.host) || pages.contains(page)) {
       return true;
     }
-    Page asked = host == null ? null : page(page.scheme + "://" + host);
-    if (asked == null || !asked.host.equals(page.host)) {
+    Page requested = host == null ? null : page(page.scheme + "://" + host);
+    if (requested == null || !requested.host.equals(page.host)) {
       return false;
     }
-    if (confined && !Loopback.isHost(asked.host)) {
+    if (confined && !Loopback.isHost(requested.host)) {
       return false;
     }
-    return asked.port == page.port
+    return requested.port == page.port
         || portsOfSameHost.contains(new Page(page.scheme, "", page.port));
   }
 

@@ -56,18 +56,18 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
         return;
       }
       HAProxySSLTLV tls = tls(header);
-      ProxyTls wanted = handshake.settings().proxyTls();
-      Cause lack = lack(wanted, tls);
-      if (lack != null) {
+      ProxyTls required = handshake.settings().proxyTls();
+      Cause unmet = lack(required, tls);
+      if (unmet != null) {
         boolean isHealthCheck = header.command() == HAProxyCommand.LOCAL;
         handshake.refuse(
-            isHealthCheck ? Refusal.ABANDONED : Refusal.PROXY, isHealthCheck ? null : lack);
+            isHealthCheck ? Refusal.ABANDONED : Refusal.PROXY, isHealthCheck ? null : unmet);
         return;
       }
       handshake.proxied(
           client,
           tls != null,
-          tls != null && wanted == ProxyTls.USERNAME_FROM_CN ? commonName(tls) : null);
+          tls != null && required == ProxyTls.USERNAME_FROM_CN ? commonName(tls) : null);
     } finally {
       header.release();
     }
@@ -103,8 +103,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
   }
 
   /// @return null if the proxy reports all that is wanted
-  private static @Nullable Cause lack(ProxyTls wanted, @Nullable HAProxySSLTLV tls) {
-    if (wanted == ProxyTls.OPTIONAL) {
+  private static @Nullable Cause lack(ProxyTls required, @Nullable HAProxySSLTLV tls) {
+    if (required == ProxyTls.OPTIONAL) {
       return null;
     }
     if (tls == null) {
@@ -115,12 +115,12 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     // A resumed TLS session has its certificate from an earlier connection.
     boolean isVerified =
         tls.verify() == 0 && (tls.isPP2ClientCertConn() || tls.isPP2ClientCertSess());
-    if (wanted != ProxyTls.REQUIRED && !isVerified) {
+    if (required != ProxyTls.REQUIRED && !isVerified) {
       return new Cause(
           "the proxy reports no verified client certificate (proxy-tls)",
           "Give the client a certificate, and configure the proxy to verify it.");
     }
-    if (wanted == ProxyTls.USERNAME_FROM_CN && commonName(tls) == null) {
+    if (required == ProxyTls.USERNAME_FROM_CN && commonName(tls) == null) {
       return new Cause(
           "the proxy reports no common name (proxy-tls)",
           "The certificate needs a UTF-8 common name, and HAProxy needs send-proxy-v2-ssl-cn.");
@@ -130,7 +130,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
 
   private static @Nullable String commonName(HAProxySSLTLV tls) {
     return tls.encapsulatedTLVs().stream()
-        .filter(one -> one.type() == HAProxyTLV.Type.PP2_TYPE_SSL_CN)
+        .filter(tlv -> tlv.type() == HAProxyTLV.Type.PP2_TYPE_SSL_CN)
         .map(HAProxyTLV::content)
         .filter(bytes -> ByteBufUtil.isText(bytes, UTF_8))
         .map(bytes -> bytes.toString(UTF_8))

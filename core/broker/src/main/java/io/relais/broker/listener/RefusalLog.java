@@ -65,8 +65,8 @@ public final class RefusalLog {
     this.lines = lines;
   }
 
-  public void turn(boolean wanted) {
-    on = wanted;
+  public void turn(boolean enabled) {
+    on = enabled;
   }
 
   /// @param listener gets each failed handshake on its loop, also while the log is off
@@ -89,20 +89,20 @@ public final class RefusalLog {
 
   /// With the usual advice for a reason code.
   ///
-  /// @param why null: the reason code says it all
-  public static Cause cause(ReasonCode reason, @Nullable String why, @Nullable String clientId) {
-    return new Cause(text(reason, why), advice(reason), clientId);
+  /// @param detail null: the reason code says it all
+  public static Cause cause(ReasonCode reason, @Nullable String detail, @Nullable String clientId) {
+    return new Cause(text(reason, detail), advice(reason), clientId);
   }
 
   /// Relais ends the connection of a client that was connected.
-  public void onDisconnect(Peer peer, String clientId, ReasonCode reason, @Nullable String why) {
+  public void onDisconnect(Peer peer, String clientId, ReasonCode reason, @Nullable String detail) {
     if (on) {
       log(
           "Disconnected",
           peer.address(),
           peer.listener().name(),
           clientId,
-          text(reason, why),
+          text(reason, detail),
           adviceWhileConnected(reason),
           reason == ReasonCode.PACKET_TOO_LARGE);
     }
@@ -116,8 +116,8 @@ public final class RefusalLog {
       return;
     }
     String advice = "Raise the Maximum Packet Size in the client.";
-    String who = printable(clientId, CLIENT_ID_CHARS_MAX);
-    int count = count(advice, who);
+    String clientName = printable(clientId, CLIENT_ID_CHARS_MAX);
+    int count = count(advice, clientName);
     if (count > LINES_MAX) {
       write(
           "More messages were too large for their subscribers. The log shows only %d of this kind per minute."
@@ -126,12 +126,15 @@ public final class RefusalLog {
       write(
           "A message of %d bytes on '%s' was not sent to '%s': it is larger than the client accepts. %s"
               .formatted(
-                  drop.payloadBytes(), printable(drop.topic(), REASON_CHARS_MAX), who, advice));
+                  drop.payloadBytes(),
+                  printable(drop.topic(), REASON_CHARS_MAX),
+                  clientName,
+                  advice));
     }
   }
 
-  private static String text(ReasonCode reason, @Nullable String why) {
-    return why == null ? reason.name().toLowerCase(Locale.ROOT).replace('_', ' ') : why;
+  private static String text(ReasonCode reason, @Nullable String detail) {
+    return detail == null ? reason.name().toLowerCase(Locale.ROOT).replace('_', ' ') : detail;
   }
 
   private static String adviceWhileConnected(ReasonCode reason) {
@@ -178,32 +181,34 @@ public final class RefusalLog {
       @Nullable SocketAddress from,
       String listener,
       @Nullable String clientId,
-      String why,
+      String detail,
       String advice) {
-    log("Refused", from, listener, clientId, why, advice, false);
+    log("Refused", from, listener, clientId, detail, advice, false);
   }
 
   /// @param isPerClient whether clients that share an address get separate lines
   private void log(
-      String what,
+      String action,
       @Nullable SocketAddress from,
       String listener,
       @Nullable String clientId,
-      String why,
+      String detail,
       String advice,
       boolean isPerClient) {
     String host =
         from instanceof InetSocketAddress internet ? internet.getHostString() : "this machine";
-    String reason = printable(why, REASON_CHARS_MAX);
-    String who =
+    String reason = printable(detail, REASON_CHARS_MAX);
+    String clientName =
         clientId == null ? "a client" : "'" + printable(clientId, CLIENT_ID_CHARS_MAX) + "'";
-    int count = count(advice, host + " " + (isPerClient ? who : reason));
+    int count = count(advice, host + " " + (isPerClient ? clientName : reason));
     if (count > LINES_MAX) {
       write(
           "More clients were %s: %s. The log shows only %d of this kind per minute."
-              .formatted(what.toLowerCase(Locale.ROOT), reason, LINES_MAX));
+              .formatted(action.toLowerCase(Locale.ROOT), reason, LINES_MAX));
     } else if (count > 0) {
-      write("%s %s from %s on %s: %s. %s".formatted(what, who, host, listener, reason, advice));
+      write(
+          "%s %s from %s on %s: %s. %s"
+              .formatted(action, clientName, host, listener, reason, advice));
     }
   }
 

@@ -77,14 +77,14 @@ final class RevocationLists {
   /// The problems with these lists at a certain time, one sentence for each.
   List<String> problems(Instant now) {
     return all.stream()
-        .filter(one -> isOver(one.list, now))
+        .filter(entry -> isOver(entry.list, now))
         .map(
-            one ->
+            entry ->
                 "%s: the revocation list from %s expired at %s"
                     .formatted(
-                        one.file,
-                        one.list.getIssuerX500Principal(),
-                        one.list.getNextUpdate().toInstant()))
+                        entry.file,
+                        entry.list.getIssuerX500Principal(),
+                        entry.list.getNextUpdate().toInstant()))
         .toList();
   }
 
@@ -101,7 +101,7 @@ final class RevocationLists {
   /// not valid at this time.
   TrustManagerFactory trust(List<X509Certificate> authorities, Instant now) throws IOException {
     Set<TrustAnchor> anchors = new HashSet<>();
-    authorities.forEach(authority -> anchors.add(new TrustAnchor(authority, null)));
+    authorities.forEach(ca -> anchors.add(new TrustAnchor(ca, null)));
     try {
       var parameters = new PKIXBuilderParameters(anchors, new X509CertSelector());
       parameters.addCertStore(

@@ -57,17 +57,17 @@ record ServerHello(SslHandler tls, ByteBuf records) {
 
   private void compute(ByteBuffer hello) throws SSLException {
     SSLEngine engine = tls.engine();
-    ByteBuffer room = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
-    check(engine.unwrap(hello, room));
+    ByteBuffer buffer = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    check(engine.unwrap(hello, buffer));
     for (Runnable task; (task = engine.getDelegatedTask()) != null; ) {
       task.run();
     }
     while (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
-      check(engine.wrap(ByteBuffer.allocate(0), room.clear()));
-      if (room.position() == 0) {
+      check(engine.wrap(ByteBuffer.allocate(0), buffer.clear()));
+      if (buffer.position() == 0) {
         break;
       }
-      records.writeBytes(room.flip());
+      records.writeBytes(buffer.flip());
     }
     if (hello.hasRemaining()
         || !records.isReadable()

@@ -68,8 +68,8 @@ public final class ServerTls implements AutoCloseable {
 
   /// Servers of the JDK keep one context forever, so this one passes on all calls.
   private static final class Following extends SSLContext {
-    Following(SSLContextSpi now, Provider provider) {
-      super(now, provider, "TLS");
+    Following(SSLContextSpi spi, Provider provider) {
+      super(spi, provider, "TLS");
     }
   }
 

@@ -34,8 +34,8 @@ final class TlsCauses {
   private static final String ALERT = "(received fatal alert: |(tlsv13?|sslv3) alert )";
 
   private record Known(Pattern words, Cause cause) {
-    Known(String words, String why, String advice) {
-      this(Pattern.compile(words), new Cause(why, advice));
+    Known(String words, String reason, String advice) {
+      this(Pattern.compile(words), new Cause(reason, advice));
     }
   }
 
@@ -123,7 +123,7 @@ final class TlsCauses {
           "Configure the client to use TLS 1.2 or 1.3, whichever tls.versions allows.");
     }
     return KNOWN.stream()
-        .filter(one -> one.words.matcher(words).find())
+        .filter(known -> known.words.matcher(words).find())
         .map(Known::cause)
         .findFirst()
         .orElse(OTHER);

@@ -247,14 +247,14 @@ final class TlsIdentity implements TlsContexts {
         next = changed(now);
       }
       Instant time = Instant.now();
-      List<String> wrong = next.problems(time);
-      if (next == lists && wrong.equals(problems)) {
+      List<String> currentProblems = next.problems(time);
+      if (next == lists && currentProblems.equals(problems)) {
         return;
       }
       use(material, next, time);
       lists = next;
-      problems = wrong;
-      warn(wrong);
+      problems = currentProblems;
+      warn(currentProblems);
     } catch (IOException | RuntimeException e) { // a provider must not end the watch
       LOG.warn("listener {}: the changed certificate revocation lists are not used", listener, e);
     }
@@ -284,13 +284,13 @@ final class TlsIdentity implements TlsContexts {
     }
   }
 
-  private void warn(List<String> wrong) {
-    for (String one : wrong) {
+  private void warn(List<String> currentProblems) {
+    for (String problem : currentProblems) {
       LOG.warn(
           "listener {}: clients with certificates from this CA are refused until there is a new"
               + " certificate revocation list: {}",
           listener,
-          one);
+          problem);
     }
   }
 
@@ -320,18 +320,19 @@ final class TlsIdentity implements TlsContexts {
     }
   }
 
-  private static RevocationLists lists(TlsSettings settings, FileSnapshot look) throws IOException {
-    if (look.crlFailure != null) {
-      throw look.crlFailure;
+  private static RevocationLists lists(TlsSettings settings, FileSnapshot snapshot)
+      throws IOException {
+    if (snapshot.crlFailure != null) {
+      throw snapshot.crlFailure;
     }
-    return settings.crl().isEmpty() ? RevocationLists.none() : RevocationLists.of(look.crl);
+    return settings.crl().isEmpty() ? RevocationLists.none() : RevocationLists.of(snapshot.crl);
   }
 
-  private static Material material(TlsSettings settings, FileSnapshot look) throws IOException {
-    if (look.failure != null) {
-      throw look.failure;
+  private static Material material(TlsSettings settings, FileSnapshot snapshot) throws IOException {
+    if (snapshot.failure != null) {
+      throw snapshot.failure;
     }
-    Contents files = Objects.requireNonNull(look.contents);
+    Contents files = Objects.requireNonNull(snapshot.contents);
     String password = files.password == null ? null : files.password.firstLine();
     Identity identity = Identity.of(files.certificate, files.key, password);
     List<X509Certificate> authorities = new ArrayList<>();

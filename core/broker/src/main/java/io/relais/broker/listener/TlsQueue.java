@@ -82,8 +82,8 @@ final class TlsQueue {
     schedule();
   }
 
-  /// @param then runs on the loop, with null if the work has failed
-  void compute(Supplier<@Nullable ServerHello> work, Consumer<@Nullable ServerHello> then) {
+  /// @param callback runs on the loop, with null if the work has failed
+  void compute(Supplier<@Nullable ServerHello> work, Consumer<@Nullable ServerHello> callback) {
     computing++;
     threads.execute(
         () -> {
@@ -91,18 +91,18 @@ final class TlsQueue {
           try {
             answer = work.get();
           } finally {
-            handBack(answer, then);
+            handBack(answer, callback);
           }
         });
   }
 
-  private void handBack(@Nullable ServerHello answer, Consumer<@Nullable ServerHello> then) {
+  private void handBack(@Nullable ServerHello answer, Consumer<@Nullable ServerHello> callback) {
     if (!loop.isShuttingDown()) {
       loop.execute(
           () -> {
             computing--;
             schedule();
-            then.accept(answer);
+            callback.accept(answer);
           });
     }
   }

@@ -129,7 +129,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
   private boolean isFrame(ChannelHandlerContext ctx) {
     boolean last = (header[0] & FIN) != 0;
     boolean plain = (header[0] & 0x70) == 0 && (header[1] & MASKED) != 0;
-    int wrong =
+    int errorCode =
         switch (header[0] & 0x0F) {
           case CONTINUATION -> plain && inMessage ? 0 : PROTOCOL_ERROR;
           case TEXT -> UNSUPPORTED; // [MQTT-6.0.0-1]
@@ -138,10 +138,10 @@ final class WebSocketFrames extends ChannelDuplexHandler {
               plain && last && (header[1] & 0x7F) <= CONTROL_BYTES_MAX ? 0 : PROTOCOL_ERROR;
           default -> PROTOCOL_ERROR;
         };
-    if (wrong != 0) {
-      end(ctx, wrong);
+    if (errorCode != 0) {
+      end(ctx, errorCode);
     }
-    return wrong == 0;
+    return errorCode == 0;
   }
 
   private long payloadLength() {

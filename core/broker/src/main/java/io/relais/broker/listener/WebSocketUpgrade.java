@@ -253,10 +253,10 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
 
     ChannelPipeline pipeline = ctx.pipeline();
     pipeline.addLast(new WebSocketFrames(handshake.settings().transport().isSecure()));
-    boolean believed = handshake.isTrustedProxy(handshake.address());
+    boolean isTrusted = handshake.isTrustedProxy(handshake.address());
     handshake.upgraded(
-        believed ? forwarded(headers) : handshake.address(),
-        believed && "https".equalsIgnoreCase(headers.get("X-Forwarded-Proto")),
+        isTrusted ? forwarded(headers) : handshake.address(),
+        isTrusted && "https".equalsIgnoreCase(headers.get("X-Forwarded-Proto")),
         Forwarding.isShown(
             request.protocolVersion().equals(HttpVersion.HTTP_1_1),
             headers.names(),

@@ -66,11 +66,11 @@ final class ChannelOutput {
     int sent = 0;
     try {
       while (sent < length && !hasPending()) {
-        int some = Math.min(length - sent, BufferPool.OUTPUT_BYTES);
-        output.setBytes(0, from, start + sent, some);
-        int taken = direct.sendAddress(output.memoryAddress(), 0, some);
+        int chunkBytes = Math.min(length - sent, BufferPool.OUTPUT_BYTES);
+        output.setBytes(0, from, start + sent, chunkBytes);
+        int taken = direct.sendAddress(output.memoryAddress(), 0, chunkBytes);
         sent += taken;
-        if (taken < some) {
+        if (taken < chunkBytes) {
           break;
         }
       }

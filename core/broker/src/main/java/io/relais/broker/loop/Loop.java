@@ -121,9 +121,9 @@ public final class Loop {
   /// Called once, before the loop gets any task.
   ///
   /// @param loops all loops of the node
-  public void start(List<Loop> loops, HandOffs toOthers) {
+  public void start(List<Loop> loops, HandOffs loopHandOffs) {
     all = loops;
-    handOffs = toOthers;
+    handOffs = loopHandOffs;
   }
 
   public int index() {
@@ -283,19 +283,19 @@ public final class Loop {
 
   /// Runs a task on this loop after it has read its sockets once more and has finished that turn.
   /// Any thread.
-  public void afterTurn(Runnable then) {
-    // A scheduled task runs after the next reads, and the turn that they cause is ahead of `then`.
-    var unused = eventLoop.schedule(() -> eventLoop.execute(then), 0, TimeUnit.NANOSECONDS);
+  public void afterTurn(Runnable task) {
+    // A scheduled task runs after the next reads, and the turn that they cause is ahead of `task`.
+    var unused = eventLoop.schedule(() -> eventLoop.execute(task), 0, TimeUnit.NANOSECONDS);
   }
 
   /// Runs a task on this loop after every loop has read its sockets and flushed its output.
-  public void afterAllTurns(Runnable then) {
+  public void afterAllTurns(Runnable task) {
     var left = new AtomicInteger(all.size());
-    for (Loop each : all) {
-      each.afterTurn(
+    for (Loop loop : all) {
+      loop.afterTurn(
           () -> {
             if (left.decrementAndGet() == 0) {
-              eventLoop.execute(then);
+              eventLoop.execute(task);
             }
           });
     }
@@ -313,7 +313,7 @@ public final class Loop {
   /// Runs a task on this loop after all loops have sent the store the retained messages that they
   /// have routed so far. If such a message was routed before a new subscription, a read then finds
   /// it in the store. Loops without such messages are not woken.
-  public void afterRetainedSubmitted(Runnable then) {
+  public void afterRetainedSubmitted(Runnable task) {
     List<Loop> routing = new ArrayList<>(0);
     for (Loop other : all) {
       if (other != this && other.hasRetainedInTurn) {
@@ -321,7 +321,7 @@ public final class Loop {
       }
     }
     if (routing.isEmpty()) {
-      then.run();
+      task.run();
       return;
     }
     var left = new AtomicInteger(routing.size());
@@ -332,7 +332,7 @@ public final class Loop {
               () -> {
                 other.flushLane();
                 if (left.decrementAndGet() == 0) {
-                  eventLoop.execute(then);
+                  eventLoop.execute(task);
                 }
               });
     }
@@ -370,11 +370,11 @@ public final class Loop {
   }
 
   private static void flush(ArrayDeque<Buffered> waiting) {
-    for (Buffered one; (one = waiting.poll()) != null; ) {
+    for (Buffered buffered; (buffered = waiting.poll()) != null; ) {
       try {
-        one.flush();
+        buffered.flush();
       } catch (RuntimeException e) { // must not hold up the clients behind it
-        one.cutBecauseOf(e);
+        buffered.cutBecauseOf(e);
       }
     }
   }

@@ -75,9 +75,9 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     this.wire = new ChannelOutput(channel, buffers, this);
   }
 
-  /// @param by receives all outgoing packets from now on; null stops tracing
-  public void watch(@Nullable Probe by) {
-    probe = by;
+  /// @param newProbe receives all outgoing packets from now on; null stops tracing
+  public void watch(@Nullable Probe newProbe) {
+    probe = newProbe;
   }
 
   /// Shows the collected packets to the probe before they are sent.

@@ -38,12 +38,12 @@ public final class TimerWheel {
     long steps = Math.max(1, (deadline - nowMillis) / Loop.TICK_MILLIS + 1);
     long at = Math.max(step, nowMillis / Loop.TICK_MILLIS) + Math.min(steps, SLOTS - 1);
     int slot = (int) (at % SLOTS);
-    List<Timed> there = slots[slot];
-    if (there == null) {
-      there = new ArrayList<>(4);
-      slots[slot] = there;
+    List<Timed> bucket = slots[slot];
+    if (bucket == null) {
+      bucket = new ArrayList<>(4);
+      slots[slot] = bucket;
     }
-    there.add(timed);
+    bucket.add(timed);
   }
 
   public void advance(long nowMillis) {
@@ -54,12 +54,12 @@ public final class TimerWheel {
     while (step < to) {
       step++;
       int slot = (int) (step % SLOTS);
-      List<Timed> there = slots[slot];
-      if (there == null) {
+      List<Timed> bucket = slots[slot];
+      if (bucket == null) {
         continue;
       }
       slots[slot] = null;
-      for (Timed timed : there) {
+      for (Timed timed : bucket) {
         if (timed.deadlineMillis() <= nowMillis) {
           timed.onDeadline();
         } else {

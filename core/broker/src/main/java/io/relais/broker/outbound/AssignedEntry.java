@@ -44,21 +44,22 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     AssignedEntry first = entries.getFirst();
     if (first.moved == NOT_MOVED) {
       first.dispatcher.onReturned(
-          entries.stream().mapToLong(one -> one.entry.sequence()).toArray());
+          entries.stream().mapToLong(assigned -> assigned.entry.sequence()).toArray());
       return;
     }
     // In this order, so that a crash in between does not lose the messages.
-    List<Message> messages = entries.stream().map(one -> one.entry.message()).toList();
-    var back = new Command.PutBack(first.member.stored.filter(), messages);
-    Consumer<Outcome> stored =
+    List<Message> messages = entries.stream().map(assigned -> assigned.entry.message()).toList();
+    var putBack = new Command.PutBack(first.member.stored.filter(), messages);
+    Consumer<Outcome> onStored =
         outcome -> {
           if (!first.isNamed() && !outcome.equals(new Outcome.Found(true))) { // its queue has ended
             messages.forEach(
-                message -> GroupMember.of(first.member).passOnWithoutQueue(message, back.filter()));
+                message ->
+                    GroupMember.of(first.member).passOnWithoutQueue(message, putBack.filter()));
           }
         };
-    first.member.session().loop().lane().submit(back, stored);
-    entries.forEach(one -> one.ticket().acknowledge());
+    first.member.session().loop().lane().submit(putBack, onStored);
+    entries.forEach(assigned -> assigned.ticket().acknowledge());
   }
 
   Ticket ticket() {
@@ -99,9 +100,9 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
       }
       // The store requeues the entry when the session ends, if the shared queue still exists.
       SubscriptionFilter filter = member.stored.filter();
-      Message kept = message;
-      if (kept != null) {
-        GroupMember.of(member).passOnWithoutQueue(kept, filter);
+      Message heldMessage = message;
+      if (heldMessage != null) {
+        GroupMember.of(member).passOnWithoutQueue(heldMessage, filter);
       }
     }
   }

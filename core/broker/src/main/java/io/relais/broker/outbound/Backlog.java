@@ -97,10 +97,10 @@ final class Backlog implements MessageMemory.Backlog {
     return qos == 0 ? ofQos0 : ofQos1And2;
   }
 
-  /// @param besidesLimit how many messages may wait in excess of the limit
+  /// @param extraSlots how many messages may wait in excess of the limit
   /// @return false if the message was dropped, because there is no room for it
-  boolean add(Waiting waiting, int besidesLimit) {
-    while (size() - besidesLimit >= settings.limits().queueMessages() || !hasBytesFor(waiting)) {
+  boolean add(Waiting waiting, int extraSlots) {
+    while (size() - extraSlots >= settings.limits().queueMessages() || !hasBytesFor(waiting)) {
       if (!dropOldest(isEmpty(waiting.qos) ? 0 : waiting.qos)) {
         countDrop(waiting, DropReason.QUEUE_FULL);
         return false;
@@ -141,10 +141,10 @@ final class Backlog implements MessageMemory.Backlog {
   /// queues return to the store instead, together with the entries behind them to keep their order.
   @Override
   public void cutTo(long bytesMax) {
-    for (Iterator<Waiting> kept = unacknowledged.values().iterator();
-        bytes > bytesMax && kept.hasNext(); ) {
-      release(kept.next());
-      kept.remove();
+    for (Iterator<Waiting> copies = unacknowledged.values().iterator();
+        bytes > bytesMax && copies.hasNext(); ) {
+      release(copies.next());
+      copies.remove();
     }
     while (bytes > bytesMax) {
       int qos = isEmpty(0) ? 1 : 0;

@@ -157,8 +157,8 @@ final class Dispatcher {
     }
   }
 
-  private void tell(Runnable what) {
-    arrived.add(what);
+  private void tell(Runnable task) {
+    arrived.add(task);
     wake();
   }
 
@@ -189,10 +189,10 @@ final class Dispatcher {
   ///
   /// @param below the sequence after the last old message
   void onOrphaned(long below) {
-    SharedGroup now = tree.group(filter);
+    SharedGroup currentGroup = tree.group(filter);
     tell(
         () -> {
-          left = now;
+          left = currentGroup;
           leftBelow = below;
         });
   }
@@ -243,8 +243,8 @@ final class Dispatcher {
   private void run() {
     assert loop.inEventLoop();
     woken.set(false);
-    for (Runnable what; (what = arrived.poll()) != null; ) {
-      what.run();
+    for (Runnable task; (task = arrived.poll()) != null; ) {
+      task.run();
     }
     if (ended) {
       letGo();
@@ -321,23 +321,23 @@ final class Dispatcher {
   /// order.
   private boolean isForOthers(QueueEntry entry) {
     SharedGroup group = tree.group(filter);
-    int here = group == null ? 0 : group.size();
+    int localMembers = group == null ? 0 : group.size();
     int before = 0;
-    int all = here;
+    int all = localMembers;
     for (RemoteMembers members : tree.elsewhere(filter)) {
       all += members.count();
       if (members.node().name().compareTo(loop.node()) < 0) {
         before += members.count();
       }
     }
-    if (all == here) {
+    if (all == localMembers) {
       return false;
     }
     Message message = entry.message();
     int place =
         SharedGroup.choose(
             tree.policy(), message.publisher(), message.topic(), entry.sequence(), all);
-    return place < before || place >= before + here;
+    return place < before || place >= before + localMembers;
   }
 
   private void takeBack(QueueEntry entry) {
@@ -360,9 +360,9 @@ final class Dispatcher {
   }
 
   private void letGoFrom(long sequence) {
-    Collection<QueueEntry> those = held.tailMap(sequence, true).values();
-    those.forEach(entry -> heldBytes -= entry.bytes());
-    those.clear();
+    Collection<QueueEntry> affectedEntries = held.tailMap(sequence, true).values();
+    affectedEntries.forEach(entry -> heldBytes -= entry.bytes());
+    affectedEntries.clear();
     next = sequence;
     behind = true;
     if (othersFrom >= sequence) {
@@ -399,21 +399,21 @@ final class Dispatcher {
         Message message = entry.message();
         Subscription[] all = group.members();
         int scarceBytes = scarceBytes(message.payload().length);
-        Subscription[] willing = named ? accepting(all, message) : all;
+        Subscription[] eligible = named ? accepting(all, message) : all;
         Subscription member =
             group.choose(
-                willing,
+                eligible,
                 message.publisher(),
                 message.topic(),
                 remembering(skipped, canTake(scarceBytes)));
         if (member != null) {
           give(member, entry);
-        } else if (named && willing.length == 0) {
+        } else if (named && eligible.length == 0) {
           deniedFrom = Math.min(deniedFrom, entry.sequence()); // it stays in the store
         } else if (scarceBytes > 0) {
           loop.budgets().messages().onRoomWanted(loop.nowMillis());
           break; // smaller messages must not overtake it
-        } else if (group.choosesByMessage() || willing != all) {
+        } else if (group.choosesByMessage() || eligible != all) {
           continue; // later entries may go to other members, which may have room
         } else {
           break;
@@ -482,7 +482,7 @@ final class Dispatcher {
     for (Subscription member : members) {
       if (!GroupMember.of(member).accepts(message, member.ids)) {
         return Arrays.stream(members)
-            .filter(one -> GroupMember.of(one).accepts(message, one.ids))
+            .filter(candidate -> GroupMember.of(candidate).accepts(message, candidate.ids))
             .toArray(Subscription[]::new);
       }
     }
@@ -561,7 +561,8 @@ final class Dispatcher {
     if (!removing.isEmpty()) {
       List<AssignedEntry> removed = List.copyOf(removing);
       removing.clear();
-      long[] sequences = removed.stream().mapToLong(one -> one.entry().sequence()).toArray();
+      long[] sequences =
+          removed.stream().mapToLong(assignedEntry -> assignedEntry.entry().sequence()).toArray();
       loop.lane()
           .submit(
               new Command.RemoveShared(filter, queue, sequences),
@@ -575,10 +576,11 @@ final class Dispatcher {
       List<AssignedEntry> assigned = List.copyOf(assigning);
       assigning.clear();
       List<Command.Assignment> entries = new ArrayList<>(assigned.size());
-      for (AssignedEntry one : assigned) {
-        SessionStatus session = one.member().session();
+      for (AssignedEntry assignedEntry : assigned) {
+        SessionStatus session = assignedEntry.member().session();
         long epoch = session.isPersistent() ? 0 : session.epoch();
-        entries.add(new Command.Assignment(one.entry().sequence(), session.clientId(), epoch));
+        entries.add(
+            new Command.Assignment(assignedEntry.entry().sequence(), session.clientId(), epoch));
       }
       loop.lane()
           .submit(
@@ -595,21 +597,21 @@ final class Dispatcher {
     assert loop.inEventLoop();
     List<AssignedEntry> removed = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
-      AssignedEntry one = entries.get(i);
+      AssignedEntry assignedEntry = entries.get(i);
       if (existed.get(i)) {
-        out.remove(one.entry().sequence());
-        removed.add(one);
+        out.remove(assignedEntry.entry().sequence());
+        removed.add(assignedEntry);
       } else {
-        onMissing(one);
+        onMissing(assignedEntry);
       }
     }
     bring(removed, true);
   }
 
   /// The entry is no longer in the queue, so other cached entries may be stale too.
-  private void onMissing(AssignedEntry one) {
-    out.remove(one.entry().sequence());
-    one.member().inTransit--;
+  private void onMissing(AssignedEntry assignedEntry) {
+    out.remove(assignedEntry.entry().sequence());
+    assignedEntry.member().inTransit--;
     letGo();
     wake();
   }
@@ -620,27 +622,28 @@ final class Dispatcher {
   ///   acknowledged
   private void bring(List<AssignedEntry> entries, boolean removed) {
     Map<Loop, List<AssignedEntry>> byLoop = new HashMap<>();
-    for (AssignedEntry one : entries) {
-      Loop to = one.member().session().loop();
-      byLoop.computeIfAbsent(to, absent -> new ArrayList<>()).add(one);
+    for (AssignedEntry assignedEntry : entries) {
+      Loop to = assignedEntry.member().session().loop();
+      byLoop.computeIfAbsent(to, absent -> new ArrayList<>()).add(assignedEntry);
     }
-    byLoop.forEach((to, those) -> to.eventLoop().execute(() -> offer(to, those, removed)));
+    byLoop.forEach(
+        (to, affectedEntries) -> to.eventLoop().execute(() -> offer(to, affectedEntries, removed)));
   }
 
   /// Runs on the loop of these members.
   private void offer(Loop to, List<AssignedEntry> entries, boolean removed) {
     assert to.inEventLoop();
     to.updateTime();
-    for (AssignedEntry one : entries) {
-      GroupMember receiver = GroupMember.of(one.member());
+    for (AssignedEntry assignedEntry : entries) {
+      GroupMember receiver = GroupMember.of(assignedEntry.member());
       if (removed) {
-        receiver.offer(one.entry().message(), one.member());
+        receiver.offer(assignedEntry.entry().message(), assignedEntry.member());
       } else {
-        receiver.offerAssigned(one);
+        receiver.offerAssigned(assignedEntry);
       }
     }
     // From now on, the load of the members includes these entries.
-    tell(() -> entries.forEach(one -> one.member().inTransit--));
+    tell(() -> entries.forEach(transferred -> transferred.member().inTransit--));
   }
 
   private void onAssigned(List<AssignedEntry> assigned, List<Long> sequences) {
@@ -648,20 +651,20 @@ final class Dispatcher {
     Map<Loop, List<Subscription>> taken = new HashMap<>();
     List<AssignedEntry> moved = new ArrayList<>();
     for (int i = 0; i < assigned.size(); i++) {
-      AssignedEntry one = assigned.get(i);
-      Subscription member = one.member();
+      AssignedEntry assignedEntry = assigned.get(i);
+      Subscription member = assignedEntry.member();
       long sequence = sequences.get(i);
       if (sequence == Outcome.NO_ENTRY) {
-        onMissing(one);
+        onMissing(assignedEntry);
       } else if (sequence == Outcome.NO_MEMBER) {
         member.inTransit--;
-        takeBack(one.entry());
+        takeBack(assignedEntry.entry());
       } else {
-        out.remove(one.entry().sequence());
+        out.remove(assignedEntry.entry().sequence());
         if (member.session().isPersistent()) {
           taken.computeIfAbsent(member.session().loop(), absent -> new ArrayList<>()).add(member);
         } else {
-          moved.add(one.movedTo(sequence));
+          moved.add(assignedEntry.movedTo(sequence));
         }
       }
     }
@@ -669,7 +672,9 @@ final class Dispatcher {
     // The load of the members includes these entries after their loops have handled this batch.
     taken.forEach(
         (to, members) ->
-            to.eventLoop().execute(() -> tell(() -> members.forEach(one -> one.inTransit--))));
+            to.eventLoop()
+                .execute(
+                    () -> tell(() -> members.forEach(subscription -> subscription.inTransit--))));
     wake();
   }
 

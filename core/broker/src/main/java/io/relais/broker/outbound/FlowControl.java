@@ -104,9 +104,9 @@ public final class FlowControl {
   }
 
   /// The unacknowledged messages, oldest first.
-  public List<InFlight> inFlight(int most) {
+  public List<InFlight> inFlight(int maxMessages) {
     assert loop.inEventLoop();
-    return window.unacknowledged().stream().limit(most).map(this::described).toList();
+    return window.unacknowledged().stream().limit(maxMessages).map(this::described).toList();
   }
 
   /// Whether stuck messages fill the window.

@@ -188,7 +188,9 @@ public final class GroupMember {
     credit = 0; // first, because a dispatcher on another loop still finds this member in its group
     groups.forEach(filter -> dispatchers.onLeaving(filter, this));
     if (returning != null) {
-      returning.values().forEach(entries -> entries.forEach(one -> one.ticket().giveBack()));
+      returning
+          .values()
+          .forEach(entries -> entries.forEach(assigned -> assigned.ticket().giveBack()));
       returning = null;
     }
     if (tickets != null) {

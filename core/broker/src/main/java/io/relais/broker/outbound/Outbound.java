@@ -94,10 +94,11 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     this.out = connection.outbox();
     this.clientId = session.clientId();
     this.persistent = session.isPersistent();
-    int theirs = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
+    int receiveMaximum = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
     boolean isBridge = clientId.startsWith(ConnectionControl.BRIDGE_PREFIX);
     // A bridge enforces the limit itself, and exceeds it only to read past refused messages.
-    int windowMax = isBridge ? theirs : Math.min(theirs, settings.limits().maxInflight());
+    int windowMax =
+        isBridge ? receiveMaximum : Math.min(receiveMaximum, settings.limits().maxInflight());
     boolean isPaced =
         settings.limits().inflightPacing() && !isBridge && !connect.has(Property.RECEIVE_MAXIMUM);
     this.separateCopies =
@@ -394,9 +395,9 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     }
     long now = loop.nowMillis();
     // Pacing alone must not cause drops, so the backlog limit grows by the withheld slots.
-    int besidesLimit = persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
+    int extraSlots = persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
     if (!backlog.add(
-        new Waiting(delivery.message(), qos, retain, ids, member, from, now), besidesLimit)) {
+        new Waiting(delivery.message(), qos, retain, ids, member, from, now), extraSlots)) {
       return DeliveryOutcome.DROPPED;
     }
     timer.onLag();

@@ -165,8 +165,8 @@ final class PublishWriter {
     if (table.size() >= aliasesMax) {
       return 0;
     }
-    int made = table.size() + 1;
-    table.put(topic, made);
-    return -made;
+    int newAlias = table.size() + 1;
+    table.put(topic, newAlias);
+    return -newAlias;
   }
 }

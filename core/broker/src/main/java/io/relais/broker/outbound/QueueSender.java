@@ -139,12 +139,12 @@ final class QueueSender implements Loop.Buffered {
     if (busy || !canSend()) {
       return;
     }
-    int most = Math.min(PAGE_ENTRIES, outbound.flow().roomInWindow());
-    if (most > 0) {
+    int maxEntries = Math.min(PAGE_ENTRIES, outbound.flow().roomInWindow());
+    if (maxEntries > 0) {
       busy = true;
       long known = knownEnd;
       loop.lane()
-          .readQueue(session.clientId(), next, most, PAGE_BYTES, page -> onPage(page, known));
+          .readQueue(session.clientId(), next, maxEntries, PAGE_BYTES, page -> onPage(page, known));
     }
   }
 

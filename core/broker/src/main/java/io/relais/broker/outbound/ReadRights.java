@@ -121,8 +121,8 @@ public final class ReadRights {
 
   /// Checks whether the other policies would let the client subscribe to a topic.
   ///
-  /// @param then runs later, unless a policy fails
-  void ask(String topic, int qos, Runnable then) {
+  /// @param onDecided runs later, unless a policy fails
+  void ask(String topic, int qos, Runnable onDecided) {
     int version = session.policyVersion();
     askOthers(
         topic,
@@ -135,13 +135,14 @@ public final class ReadRights {
           }
           askedTopic = version == session.policyVersion() ? topic : null;
           askedVerdict = verdict;
-          then.run();
+          onDecided.run();
         });
   }
 
-  private void askOthers(String filter, int qos, boolean isBackground, Consumer<Verdict> then) {
+  private void askOthers(
+      String filter, int qos, boolean isBackground, Consumer<Verdict> onVerdict) {
     Consumer<Verdict> later =
-        verdict -> session.loop().eventLoop().execute(() -> then.accept(verdict));
+        verdict -> session.loop().eventLoop().execute(() -> onVerdict.accept(verdict));
     Verdict verdict =
         session
             .otherPolicies()

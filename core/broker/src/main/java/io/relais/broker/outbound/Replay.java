@@ -68,8 +68,8 @@ public final class Replay {
   }
 
   /// If a client subscribes again, only the options change.
-  public void renew(Subscription again) {
-    subscriber = again;
+  public void renew(Subscription newSubscription) {
+    subscriber = newSubscription;
   }
 
   public void continueAt(ReplayPosition stored) {
@@ -163,14 +163,14 @@ public final class Replay {
       advance(List.of(), position.offset(), true);
       return;
     }
-    boolean halves = high - low > STEP_ENTRIES;
-    long at = halves ? low + (high - low) / 2 : low;
+    boolean isBisecting = high - low > STEP_ENTRIES;
+    long at = isBisecting ? low + (high - low) / 2 : low;
     List<StreamBlock.Entry> entries =
-        replays.entries(this, stream, at, halves ? 1 : Replays.PAGE_BYTES);
+        replays.entries(this, stream, at, isBisecting ? 1 : Replays.PAGE_BYTES);
     if (entries.isEmpty()) {
       return;
     }
-    if (!halves) {
+    if (!isBisecting) {
       for (StreamBlock.Entry entry : entries) {
         if (entry.arrivalMillis() >= position.sinceMillis()) {
           advance(List.of(), Math.min(entry.offset(), position.offset()), true);
@@ -247,9 +247,9 @@ public final class Replay {
     to.u2(value.length()).bytes(value.getBytes(US_ASCII));
   }
 
-  /// @param matters whether the next connection must not repeat this step
-  private void advance(List<Command.Replayed> forQueue, long offset, boolean matters) {
-    if (session.isPersistent() && (matters || offset - storedOffset >= UNSTORED_MAX)) {
+  /// @param mustStore whether the next connection must not repeat this step
+  private void advance(List<Command.Replayed> forQueue, long offset, boolean mustStore) {
+    if (session.isPersistent() && (mustStore || offset - storedOffset >= UNSTORED_MAX)) {
       store(forQueue, position.at(offset), () -> {});
     } else {
       position = position.at(offset);
@@ -257,7 +257,7 @@ public final class Replay {
     }
   }
 
-  private void store(List<Command.Replayed> forQueue, ReplayPosition next, Runnable then) {
+  private void store(List<Command.Replayed> forQueue, ReplayPosition next, Runnable onStored) {
     storing = true;
     replays.submit(
         new Command.AdvanceReplay(session.clientId(), session.epoch(), filter, forQueue, next),
@@ -269,7 +269,7 @@ public final class Replay {
           }
           waitsForRoom = !position.equals(next) && position.offset() == before;
           replays.wake(this);
-          then.run();
+          onStored.run();
         });
   }
 }

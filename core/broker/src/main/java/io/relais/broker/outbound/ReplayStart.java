@@ -25,14 +25,16 @@ public final class ReplayStart {
   /// The narrowest stream that has all topics of a filter. Among equals, it is the first by name.
   public static @Nullable StreamState stream(Streams streams, SubscriptionFilter replay) {
     return streams.all().stream()
-        .filter(one -> !one.wanted().isEmpty() && Topics.covers(one.filter(), replay.filter()))
+        .filter(
+            stream -> !stream.wanted().isEmpty() && Topics.covers(stream.filter(), replay.filter()))
         .sorted(Comparator.comparing(StreamState::name))
         .reduce((best, other) -> isNarrower(other, best) ? other : best)
         .orElse(null);
   }
 
-  private static boolean isNarrower(StreamState one, StreamState than) {
-    return !one.filter().equals(than.filter()) && Topics.covers(than.filter(), one.filter());
+  private static boolean isNarrower(StreamState candidate, StreamState other) {
+    return !candidate.filter().equals(other.filter())
+        && Topics.covers(other.filter(), candidate.filter());
   }
 
   /// @param nowMillis by the system clock

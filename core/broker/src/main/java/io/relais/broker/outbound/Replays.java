@@ -206,7 +206,8 @@ public final class Replays {
   }
 
   void submit(Command.AdvanceReplay command, Consumer<Outcome> done) {
-    long bytes = command.messages().stream().mapToLong(one -> one.message().bytes()).sum();
+    long bytes =
+        command.messages().stream().mapToLong(replayed -> replayed.message().bytes()).sum();
     storingBytes += bytes;
     loop.lane()
         .submit(

@@ -109,19 +109,19 @@ public final class RetainedSender {
 
   /// Sends the retained messages for new subscriptions.
   ///
-  /// @param answer sends the SUBACK. It runs before the first page is sent, but only once newly
+  /// @param sendSuback sends the SUBACK. It runs before the first page is sent, but only once newly
   ///   published messages can no longer enter that page, because they would arrive twice
   public void begin(
       List<StoredSubscription> subscriptions,
       Predicate<SubscriptionFilter> isSubscribed,
-      Runnable answer) {
+      Runnable sendSuback) {
     boolean busy = reading || !scans.isEmpty();
     subscriptions.forEach(
         subscription -> scans.add(new Scan(subscription, null, Part.ALL, isSubscribed)));
     if (busy) {
-      answer.run();
+      sendSuback.run();
     } else {
-      suback = answer;
+      suback = sendSuback;
       readPage();
     }
   }

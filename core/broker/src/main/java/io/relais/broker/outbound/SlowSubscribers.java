@@ -51,11 +51,11 @@ public final class SlowSubscribers {
     long waitingBefore; // when the half before began
     long sinceMillisBefore;
 
-    Lag(Outbound outbound, long waiting, long half, long nowMillis) {
+    Lag(Outbound outbound, long waiting, long period, long nowMillis) {
       this.outbound = outbound;
       this.waiting = waiting;
       this.waitingBefore = waiting;
-      this.half = half;
+      this.half = period;
       this.sinceMillis = nowMillis;
       this.sinceMillisBefore = nowMillis;
     }
@@ -98,65 +98,65 @@ public final class SlowSubscribers {
     if (tookMillis < floorMillis && !slow.containsKey(outbound.clientId())) {
       return;
     }
-    Slow one = slow.get(outbound.clientId());
-    if (one == null) {
+    Slow entry = slow.get(outbound.clientId());
+    if (entry == null) {
       if (slow.size() >= 2 * count && !makeRoom(tookMillis, nowMillis)) {
         return;
       }
-      one = new Slow(outbound, topic);
-      one.half = nowMillis / halfMillis;
-      slow.put(outbound.clientId(), one);
+      entry = new Slow(outbound, topic);
+      entry.half = nowMillis / halfMillis;
+      slow.put(outbound.clientId(), entry);
     }
-    one.outbound = outbound;
-    shift(one, nowMillis);
-    if (tookMillis >= one.worst) {
-      one.worst = tookMillis;
-      one.topic = topic;
+    entry.outbound = outbound;
+    shift(entry, nowMillis);
+    if (tookMillis >= entry.worst) {
+      entry.worst = tookMillis;
+      entry.topic = topic;
     }
-    one.times++;
-    one.atMillis = nowMillis;
+    entry.times++;
+    entry.atMillis = nowMillis;
   }
 
-  private void shift(Slow one, long nowMillis) {
-    long half = nowMillis / halfMillis;
-    if (half == one.half) {
+  private void shift(Slow entry, long nowMillis) {
+    long period = nowMillis / halfMillis;
+    if (period == entry.half) {
       return;
     }
-    boolean next = half == one.half + 1;
-    one.worstBefore = next ? one.worst : 0;
-    one.topicBefore = next ? one.topic : "";
-    one.worst = 0;
-    one.times = next ? one.times : 0;
-    one.half = half;
+    boolean next = period == entry.half + 1;
+    entry.worstBefore = next ? entry.worst : 0;
+    entry.topicBefore = next ? entry.topic : "";
+    entry.worst = 0;
+    entry.times = next ? entry.times : 0;
+    entry.half = period;
   }
 
-  private boolean isOver(Slow one, long nowMillis) {
-    return nowMillis / halfMillis > one.half + 1;
+  private boolean isOver(Slow entry, long nowMillis) {
+    return nowMillis / halfMillis > entry.half + 1;
   }
 
   /// Removes expired entries, or else the fastest entry if its latency is below `tookMillis`.
   private boolean makeRoom(long tookMillis, long nowMillis) {
-    slow.values().removeIf(one -> isOver(one, nowMillis));
+    slow.values().removeIf(entry -> isOver(entry, nowMillis));
     if (slow.size() < 2 * count) {
       floorMillis = 0;
       return true;
     }
-    Slow least = null;
-    for (Slow one : slow.values()) {
-      if (least == null || worst(one) < worst(least)) {
-        least = one;
+    Slow fastest = null;
+    for (Slow candidate : slow.values()) {
+      if (fastest == null || worst(candidate) < worst(fastest)) {
+        fastest = candidate;
       }
     }
-    if (least == null || worst(least) >= tookMillis) {
+    if (fastest == null || worst(fastest) >= tookMillis) {
       floorMillis = tookMillis;
       return false;
     }
-    slow.remove(least.outbound.clientId());
+    slow.remove(fastest.outbound.clientId());
     return true;
   }
 
-  private static long worst(Slow one) {
-    return Math.max(one.worst, one.worstBefore);
+  private static long worst(Slow entry) {
+    return Math.max(entry.worst, entry.worstBefore);
   }
 
   /// Watches a session while messages are waiting for it.
@@ -190,13 +190,13 @@ public final class SlowSubscribers {
     if (!lag.outbound.session().isOpen() || waiting == 0) {
       return false;
     }
-    long half = nowMillis / halfMillis;
-    if (half != lag.half) {
+    long period = nowMillis / halfMillis;
+    if (period != lag.half) {
       lag.waitingBefore = lag.waiting;
       lag.sinceMillisBefore = lag.sinceMillis;
       lag.waiting = waiting;
       lag.sinceMillis = nowMillis;
-      lag.half = half;
+      lag.half = period;
     }
     outbound.reportOldest();
     return true;
@@ -204,7 +204,7 @@ public final class SlowSubscribers {
 
   /// The slowest subscribers, by latency and by growth.
   public List<SlowSubscriber> worst(long nowMillis) {
-    slow.values().removeIf(one -> isOver(one, nowMillis));
+    slow.values().removeIf(tracked -> isOver(tracked, nowMillis));
     Map<String, SlowSubscriber> found = new HashMap<>();
     Map<String, Lag> lags = new HashMap<>();
     for (Lag lag : lagging) {
@@ -212,38 +212,39 @@ public final class SlowSubscribers {
         lags.put(lag.outbound.clientId(), lag);
       }
     }
-    for (Map.Entry<String, Slow> one : slow.entrySet()) {
-      shift(one.getValue(), nowMillis);
+    for (Map.Entry<String, Slow> slowEntry : slow.entrySet()) {
+      shift(slowEntry.getValue(), nowMillis);
       found.put(
-          one.getKey(), told(one.getValue(), lags.get(one.getKey()), one.getKey(), nowMillis));
+          slowEntry.getKey(),
+          told(slowEntry.getValue(), lags.get(slowEntry.getKey()), slowEntry.getKey(), nowMillis));
     }
     lags.entrySet().stream()
-        .filter(one -> !found.containsKey(one.getKey()))
-        .map(one -> told(null, one.getValue(), one.getKey(), nowMillis))
-        .filter(one -> one.growth() > 0)
+        .filter(lagEntry -> !found.containsKey(lagEntry.getKey()))
+        .map(lagEntry -> told(null, lagEntry.getValue(), lagEntry.getKey(), nowMillis))
+        .filter(subscriber -> subscriber.growth() > 0)
         .sorted(Comparator.comparingDouble(SlowSubscriber::growthPerSecond).reversed())
         .limit(count)
         .toList()
-        .forEach(one -> found.put(one.clientId(), one));
+        .forEach(subscriber -> found.put(subscriber.clientId(), subscriber));
     return new ArrayList<>(found.values());
   }
 
   private static SlowSubscriber told(
-      @Nullable Slow one, @Nullable Lag lag, String clientId, long nowMillis) {
-    Outbound known = one != null ? one.outbound : lag != null ? lag.outbound : null;
+      @Nullable Slow entry, @Nullable Lag lag, String clientId, long nowMillis) {
+    Outbound known = entry != null ? entry.outbound : lag != null ? lag.outbound : null;
     Outbound outbound = known != null && known.session().isOpen() ? known : null;
     long waiting = outbound == null ? 0 : outbound.laggingMessages();
-    boolean isThisHalf = one != null && one.worst >= one.worstBefore;
+    boolean isCurrentPeriod = entry != null && entry.worst >= entry.worstBefore;
     return new SlowSubscriber(
         clientId,
-        one == null ? 0 : worst(one),
-        one == null ? null : isThisHalf ? one.topic : one.topicBefore,
-        one == null ? 0 : one.times,
+        entry == null ? 0 : worst(entry),
+        entry == null ? null : isCurrentPeriod ? entry.topic : entry.topicBefore,
+        entry == null ? 0 : entry.times,
         waiting,
         outbound == null ? 0 : outbound.waitingMessages(),
         outbound == null ? 0 : outbound.flow().inFlightMessages(),
         lag == null ? 0 : waiting - lag.waitingBefore,
         lag == null ? 0 : nowMillis - lag.sinceMillisBefore,
-        one == null ? nowMillis : one.atMillis);
+        entry == null ? nowMillis : entry.atMillis);
   }
 }

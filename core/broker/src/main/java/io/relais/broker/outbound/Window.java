@@ -43,8 +43,8 @@ final class Window {
     private byte state; // an ordinal
     private @Nullable Sent next; // collision chain. A spare object is always alone in its slot
 
-    boolean is(State wanted) {
-      return state == wanted.ordinal();
+    boolean is(State expected) {
+      return state == expected.ordinal();
     }
 
     void enter(State next) {
@@ -92,11 +92,11 @@ final class Window {
 
   /// @return null if the packet ID is free
   @Nullable Sent get(int packetId) {
-    Sent one = size == 0 || packetId == 0 ? null : slots[slot(packetId)];
-    while (one != null && one.packetId != packetId) {
-      one = one.next;
+    Sent candidate = size == 0 || packetId == 0 ? null : slots[slot(packetId)];
+    while (candidate != null && candidate.packetId != packetId) {
+      candidate = candidate.next;
     }
-    return one;
+    return candidate;
   }
 
   /// @param packetId must be free
@@ -133,14 +133,14 @@ final class Window {
     return sent;
   }
 
-  private void replaceSlots(@Nullable Sent[] others) {
+  private void replaceSlots(@Nullable Sent[] newSlots) {
     List<Sent> all = all();
     for (Sent first : slots) {
       if (first != null && first.packetId == 0) {
         budgets.returnSpare(first.heapBytes());
       }
     }
-    slots = others;
+    slots = newSlots;
     all.forEach(this::link);
   }
 
@@ -174,9 +174,9 @@ final class Window {
     if (slots[slot] == sent) {
       slots[slot] = sent.next;
     }
-    for (Sent one = slots[slot]; one != null; one = one.next) {
-      if (one.next == sent) {
-        one.next = sent.next;
+    for (Sent link = slots[slot]; link != null; link = link.next) {
+      if (link.next == sent) {
+        link.next = sent.next;
       }
     }
   }
@@ -190,16 +190,16 @@ final class Window {
   /// The oldest first.
   List<Sent> unacknowledged() {
     List<Sent> all = all();
-    all.removeIf(one -> one.is(State.DONE));
-    all.sort(Comparator.comparingLong(one -> one.sequence));
+    all.removeIf(sent -> sent.is(State.DONE));
+    all.sort(Comparator.comparingLong(sent -> sent.sequence));
     return all;
   }
 
   private List<Sent> all() {
     List<Sent> all = new ArrayList<>(size);
     for (Sent first : slots) {
-      for (Sent one = first; one != null && one.packetId != 0; one = one.next) {
-        all.add(one);
+      for (Sent sent = first; sent != null && sent.packetId != 0; sent = sent.next) {
+        all.add(sent);
       }
     }
     return all;

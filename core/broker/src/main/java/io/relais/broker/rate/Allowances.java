@@ -72,14 +72,14 @@ final class Allowances {
     Allowance found =
         byName.compute(
             name,
-            (unused, there) -> {
-              if (there == null && full) {
+            (unused, existing) -> {
+              if (existing == null && full) {
                 return null;
               }
-              Allowance one = there == null ? create(name) : there;
-              one.connections += connections;
-              await(name, one, nowMillis);
-              return one;
+              Allowance allowance = existing == null ? create(name) : existing;
+              allowance.connections += connections;
+              await(name, allowance, nowMillis);
+              return allowance;
             });
     return found == null ? ofOthers : found;
   }
@@ -92,18 +92,18 @@ final class Allowances {
   void release(String name, Allowance held, long nowMillis) {
     byName.computeIfPresent(
         name,
-        (unused, one) -> {
-          if (one == held) {
-            one.connections--;
-            await(name, one, nowMillis);
+        (unused, allowance) -> {
+          if (allowance == held) {
+            allowance.connections--;
+            await(name, allowance, nowMillis);
           }
-          return one;
+          return allowance;
         });
   }
 
-  private void await(String name, Allowance one, long nowMillis) {
-    if (one.connections == 0 && !one.waits) {
-      one.waits = true;
+  private void await(String name, Allowance allowance, long nowMillis) {
+    if (allowance.connections == 0 && !allowance.waits) {
+      allowance.waits = true;
       unused.add(new Waiting(name, nowMillis + 1_000));
     }
   }
@@ -116,13 +116,13 @@ final class Allowances {
       }
       byName.computeIfPresent(
           next.name,
-          (name, one) -> {
-            one.waits = false;
-            if (one.connections == 0 && one.isQuiet(nowMillis)) {
+          (name, allowance) -> {
+            allowance.waits = false;
+            if (allowance.connections == 0 && allowance.isQuiet(nowMillis)) {
               return null;
             }
-            await(name, one, nowMillis);
-            return one;
+            await(name, allowance, nowMillis);
+            return allowance;
           });
     }
   }

@@ -49,8 +49,8 @@ public final class Flapping {
 
   /// Call this on any loop after a client has connected.
   public void onConnected(String clientId) {
-    Watching now = watching;
-    if (now.limits.attempts() == 0) {
+    Watching current = watching;
+    if (current.limits.attempts() == 0) {
       return;
     }
     int index = Math.floorMod(clientId.hashCode(), loops.size());
@@ -58,14 +58,14 @@ public final class Flapping {
         .get(index)
         .execute(
             () -> {
-              if (now.watches.get(index).onConnected(clientId, clock.getAsLong())) {
-                found.accept(clientId, now.limits.ban());
+              if (current.watches.get(index).onConnected(clientId, clock.getAsLong())) {
+                found.accept(clientId, current.limits.ban());
               }
             });
   }
 
   /// How many client IDs had no room.
   public long forgotten() {
-    return watching.watches.stream().mapToLong(one -> one.forgotten.get()).sum();
+    return watching.watches.stream().mapToLong(loopWatch -> loopWatch.forgotten.get()).sum();
   }
 }

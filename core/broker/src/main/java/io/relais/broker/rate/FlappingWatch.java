@@ -19,9 +19,9 @@ final class FlappingWatch {
     private int count;
 
     /// @return the oldest time, which was replaced, or -1 if there was room
-    long add(long nowMillis, int most) {
-      if (count == millis.length && count < most) {
-        grow(most);
+    long add(long nowMillis, int maxCount) {
+      if (count == millis.length && count < maxCount) {
+        grow(maxCount);
       }
       long replaced = count == millis.length ? millis[next] : -1;
       millis[next] = nowMillis;
@@ -30,8 +30,8 @@ final class FlappingWatch {
       return replaced;
     }
 
-    private void grow(int most) {
-      long[] larger = Arrays.copyOf(millis, Math.min(most, 2 * count));
+    private void grow(int maxCount) {
+      long[] larger = Arrays.copyOf(millis, Math.min(maxCount, 2 * count));
       for (int i = 0; i < count; i++) {
         larger[i] = millis[(next + i) % count];
       }

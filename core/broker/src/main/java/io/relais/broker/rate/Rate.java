@@ -54,14 +54,14 @@ final class Rate {
   long charge(long n, int loop, long nowMillis) {
     long taken = n;
     if (aheadMax > 0) {
-      int own = (loop + 1) * APART - 1;
-      long left = ahead[own] - n;
-      if (left >= 0) {
-        ahead[own] = left;
+      int slot = (loop + 1) * APART - 1;
+      long tokensLeft = ahead[slot] - n;
+      if (tokensLeft >= 0) {
+        ahead[slot] = tokensLeft;
         return 0;
       }
-      ahead[own] = aheadMax;
-      taken = aheadMax - left;
+      ahead[slot] = aheadMax;
+      taken = aheadMax - tokensLeft;
     }
     long cost = cost(taken);
     onUsed(cost);

@@ -45,9 +45,9 @@ public final class Rates {
   public void setTenants(Map<Mount, RateLimits> limits) {
     Map<Mount, Allowances> next = new HashMap<>();
     limits.forEach(
-        (mount, own) -> {
-          if (!own.isOff()) {
-            next.put(mount, new Allowances(own, loops, 1, clustered));
+        (mount, tenantLimits) -> {
+          if (!tenantLimits.isOff()) {
+            next.put(mount, new Allowances(tenantLimits, loops, 1, clustered));
           }
         });
     tenants = next;
@@ -65,14 +65,14 @@ public final class Rates {
   /// use up the limit of the listener.
   ///
   /// @return whose limit is exceeded, or null
-  public @Nullable String exceededBeforeLogin(Client asking, long nowMillis) {
+  public @Nullable String exceededBeforeLogin(Client client, long nowMillis) {
     if (!on) {
       return null;
     }
-    if (!addresses.mayConnect(network(asking), nowMillis)) {
+    if (!addresses.mayConnect(network(client), nowMillis)) {
       return "address";
     }
-    return listeners.mayConnect(asking.listener(), nowMillis) ? null : "listener";
+    return listeners.mayConnect(client.listener(), nowMillis) ? null : "listener";
   }
 
   /// Counts a connection after the login. Only now the client is known, so nobody can use up the
@@ -101,15 +101,15 @@ public final class Rates {
     if (!on && tenant == null) {
       return null;
     }
-    var made = new Throttle(loop);
+    var throttle = new Throttle(loop);
     if (tenant != null) {
-      made.add(tenant, TENANT, nowMillis);
+      throttle.add(tenant, TENANT, nowMillis);
     }
-    made.add(clients, client.clientId(), nowMillis);
-    made.add(users, client.username(), nowMillis);
-    made.add(addresses, network(client), nowMillis);
-    made.add(listeners, client.listener(), nowMillis);
-    return made.isEmpty() ? null : made;
+    throttle.add(clients, client.clientId(), nowMillis);
+    throttle.add(users, client.username(), nowMillis);
+    throttle.add(addresses, network(client), nowMillis);
+    throttle.add(listeners, client.listener(), nowMillis);
+    return throttle.isEmpty() ? null : throttle;
   }
 
   /// Writes what was used since the last call, for the other nodes. One thread calls this.

@@ -28,14 +28,14 @@ public final class Throttle {
   }
 
   void add(Allowances from, @Nullable String name, long nowMillis) {
-    Allowance one = from.use(name, nowMillis);
-    if (name == null || one == null) {
+    Allowance allowance = from.use(name, nowMillis);
+    if (name == null || allowance == null) {
       return;
     }
-    held.add(new Held(from, name, one));
-    messages = with(messages, one.messages);
-    messageBytes = with(messageBytes, one.messageBytes);
-    subscribes = with(subscribes, one.subscribes);
+    held.add(new Held(from, name, allowance));
+    messages = with(messages, allowance.messages);
+    messageBytes = with(messageBytes, allowance.messageBytes);
+    subscribes = with(subscribes, allowance.subscribes);
   }
 
   private static Rate[] with(Rate[] rates, @Nullable Rate more) {
@@ -95,7 +95,7 @@ public final class Throttle {
 
   /// Must be called when the connection has ended.
   public void release(long nowMillis) {
-    held.forEach(one -> one.from.release(one.name, one.allowance, nowMillis));
+    held.forEach(entry -> entry.from.release(entry.name, entry.allowance, nowMillis));
     held.clear();
   }
 }

@@ -30,11 +30,11 @@ public final class Conversion {
     return values.stream().map(value -> to(type, value)).toList();
   }
 
-  private static @Nullable Object convert(Type wanted, @Nullable Object value) {
-    if (wanted instanceof ParameterizedType list && value instanceof List<?> items) {
+  private static @Nullable Object convert(Type targetType, @Nullable Object value) {
+    if (targetType instanceof ParameterizedType list && value instanceof List<?> items) {
       return each((Class<?>) list.getActualTypeArguments()[0], items);
     }
-    if (!(wanted instanceof Class<?> type) || type.isInstance(value)) {
+    if (!(targetType instanceof Class<?> type) || type.isInstance(value)) {
       return value;
     }
     return switch (value) {

@@ -42,7 +42,7 @@ public final class Rewriter {
           case Rewrites.Outcome.Same() -> new Known(from, null, null);
           case Rewrites.Outcome.Other(String topic, int unused) ->
               new Known(from, topic.getBytes(StandardCharsets.UTF_8), null);
-          case Rewrites.Outcome.Refused(String why, int unused) -> new Known(from, null, why);
+          case Rewrites.Outcome.Refused(String reason, int unused) -> new Known(from, null, reason);
         };
     if (from.length <= TOPIC_BYTES_MAX) {
       slots[slot(array, start, end)] = known;

@@ -100,14 +100,14 @@ public final class Rewrites {
   }
 
   /// The rules see the names of the client, so none can lead out of its mount point.
-  private Outcome mounted(String own, Client client, RewriteRule.Action action) {
+  private Outcome mounted(String clientTopic, Client client, RewriteRule.Action action) {
     Mount mount = client.mount();
-    Outcome outcome = of(own, client, action);
-    if (mount == null || own.isEmpty()) {
+    Outcome outcome = of(clientTopic, client, action);
+    if (mount == null || clientTopic.isEmpty()) {
       return outcome;
     }
     return switch (outcome) {
-      case Outcome.Same() -> new Outcome.Other(mount.mounted(own), 0);
+      case Outcome.Same() -> new Outcome.Other(mount.mounted(clientTopic), 0);
       case Outcome.Other(String other, int rule) ->
           other.isEmpty() ? outcome : new Outcome.Other(mount.mounted(other), rule);
       case Outcome.Refused refused -> refused;
@@ -121,10 +121,10 @@ public final class Rewrites {
 
   private Outcome of(String topic, Client client, RewriteRule.Action action) {
     for (int i = 0; i < compiled.size(); i++) {
-      Compiled one = compiled.get(i);
-      RewriteRule.Action about = one.rule.action();
-      if (about != RewriteRule.Action.ALL && about != action
-          || !Topics.matches(one.rule.source(), topic)) {
+      Compiled candidate = compiled.get(i);
+      RewriteRule.Action ruleAction = candidate.rule.action();
+      if (ruleAction != RewriteRule.Action.ALL && ruleAction != action
+          || !Topics.matches(candidate.rule.source(), topic)) {
         continue;
       }
       int number = i + 1;
@@ -134,17 +134,17 @@ public final class Rewrites {
                 .formatted(number, LENGTH_MAX),
             number);
       }
-      Matcher found = one.regex.matcher(topic);
+      Matcher found = candidate.regex.matcher(topic);
       if (found.find()) {
-        return rewrite(one, number, found, client);
+        return rewrite(candidate, number, found, client);
       }
     }
     return new Outcome.Same();
   }
 
-  private static Outcome rewrite(Compiled by, int number, Matcher found, Client client) {
-    var made = new StringBuilder();
-    for (RewriteRule.Part part : by.parts) {
+  private static Outcome rewrite(Compiled compiledRule, int number, Matcher found, Client client) {
+    var rewritten = new StringBuilder();
+    for (RewriteRule.Part part : compiledRule.parts) {
       String text =
           switch (part) {
             case RewriteRule.Part.Text(String literal) -> literal;
@@ -158,13 +158,13 @@ public final class Rewrites {
                 .formatted(number),
             number);
       }
-      made.append(text);
+      rewritten.append(text);
     }
-    if (made.indexOf("$") == 0) {
+    if (rewritten.indexOf("$") == 0) {
       return new Outcome.Refused(
           "rule %d produces a topic that begins with $".formatted(number), number);
     }
-    return new Outcome.Other(made.toString(), number);
+    return new Outcome.Other(rewritten.toString(), number);
   }
 
   private static String group(Matcher found, int group) {

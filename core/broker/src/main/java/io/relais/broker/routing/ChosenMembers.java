@@ -21,14 +21,14 @@ public record ChosenMembers(
 
   /// What the other nodes must know, so that each group gets the message once.
   ///
-  /// @param own the name of this node
-  public List<Command.Served> served(String own) {
+  /// @param localNode the name of this node
+  public List<Command.Served> served(String localNode) {
     if (here.isEmpty() && elsewhere.isEmpty() && queued.isEmpty()) {
       return List.of();
     }
     List<Command.Served> served = new ArrayList<>(here.size() + elsewhere.size() + queued.size());
     for (Subscription member : here) {
-      served.add(new Command.Served(member.stored.filter(), own));
+      served.add(new Command.Served(member.stored.filter(), localNode));
     }
     for (Elsewhere other : elsewhere) {
       served.add(new Command.Served(other.group, other.node.name()));

@@ -87,8 +87,8 @@ public final class Delivery {
   }
 
   /// Counts the message as received.
-  void meterIn(TopicMeter[] by) {
-    for (TopicMeter meter : by) {
+  void meterIn(TopicMeter[] topicMeters) {
+    for (TopicMeter meter : topicMeters) {
       meter.in(loop, qos, payloadLength);
     }
   }
@@ -221,8 +221,8 @@ public final class Delivery {
   }
 
   /// Records what happens to this message.
-  public void follow(@Nullable MessageTrace in) {
-    trace = in;
+  public void follow(@Nullable MessageTrace newTrace) {
+    trace = newTrace;
   }
 
   public @Nullable MessageTrace trace() {
@@ -268,9 +268,9 @@ public final class Delivery {
 
   /// Returns a copy that can be kept. It is created only once.
   public Message message() {
-    Message made = message;
-    if (made == null) {
-      made =
+    Message snapshot = message;
+    if (snapshot == null) {
+      snapshot =
           new Message(
               topic,
               topicArray,
@@ -280,9 +280,9 @@ public final class Delivery {
               retain,
               expiresAtMillis,
               publisher);
-      message = made;
+      message = snapshot;
     }
-    return made;
+    return snapshot;
   }
 
   private static byte[] copy(byte[] array, int start, int length) {
@@ -355,12 +355,12 @@ public final class Delivery {
       int alias,
       boolean aliasIsKnown,
       int lengthMax) {
-    int own = alias == 0 ? 0 : 3;
+    int extraBytes = alias == 0 ? 0 : 3;
     for (int id : subscriptionIds) {
-      own += 1 + PacketEncoder.variableSize(id);
+      extraBytes += 1 + PacketEncoder.variableSize(id);
     }
     int topicBytes = aliasIsKnown ? 0 : topicLength;
-    int properties = propertyLength + expiryLength() + own;
+    int properties = propertyLength + expiryLength() + extraBytes;
     int remaining =
         2
             + topicBytes
@@ -419,9 +419,9 @@ public final class Delivery {
     counters.add(Counter.PUBLISH_BYTES_SENT, payloadLength);
     counters.increment(Counter.PACKETS_SENT);
     counters.add(Counter.BYTES_SENT, length);
-    TopicMeter[] by = meters;
-    if (by != null) {
-      for (TopicMeter meter : by) {
+    TopicMeter[] topicMeters = meters;
+    if (topicMeters != null) {
+      for (TopicMeter meter : topicMeters) {
         meter.out(loop, qos, payloadLength);
       }
     }

@@ -344,8 +344,8 @@ public final class Distributor implements Loop.HandOffs {
   }
 
   /// Chooses shared group members for a message that is not yet the loop's current message.
-  public ChosenMembers choose(Message one, Route route) {
-    delivery.begin(one, loop.nowMillis());
+  public ChosenMembers choose(Message message, Route route) {
+    delivery.begin(message, loop.nowMillis());
     ChosenMembers chosen = choose(route);
     delivery.end();
     return chosen;
@@ -403,15 +403,15 @@ public final class Distributor implements Loop.HandOffs {
   // ---- messages of the broker, and messages that are sent again
 
   /// Publishes a message of the broker that is not stored, such as an event.
-  public void publish(Message own) {
-    Route route = begin(own, false, true);
+  public void publish(Message message) {
+    Route route = begin(message, false, true);
     distribute(route, choose(route), false);
     delivery.end();
   }
 
   /// Publishes a message of the broker after it was stored.
-  public void publishStored(Message own, ChosenMembers chosen) {
-    distribute(begin(own, true, true), chosen, true);
+  public void publishStored(Message message, ChosenMembers chosen) {
+    distribute(begin(message, true, true), chosen, true);
     delivery.end();
   }
 
@@ -419,8 +419,8 @@ public final class Distributor implements Loop.HandOffs {
   ///
   /// @param queued shared groups that already have it in their queue
   /// @param once whether this node does what must happen only once
-  public void publishFromState(Message own, List<SubscriptionFilter> queued, boolean once) {
-    Route route = begin(own, true, once);
+  public void publishFromState(Message message, List<SubscriptionFilter> queued, boolean once) {
+    Route route = begin(message, true, once);
     ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
     distributeHere(route, chosen, true, once);
     sendToChosenNodes(chosen);
@@ -462,11 +462,11 @@ public final class Distributor implements Loop.HandOffs {
   /// Makes a message the loop's current one.
   ///
   /// @param once whether this node does what must happen only once in a cluster
-  private Route begin(Message own, boolean stored, boolean once) {
+  private Route begin(Message message, boolean stored, boolean once) {
     assert loop.inEventLoop();
     loop.updateTime();
-    Route route = routes.of(own.topic(), own.topicBytes());
-    delivery.begin(own, loop.nowMillis());
+    Route route = routes.of(message.topic(), message.topicBytes());
+    delivery.begin(message, loop.nowMillis());
     delivery.follow(
         once ? tracing.beginOwn(delivery, route, stored) : tracing.resume(delivery, route));
     return route;
@@ -477,18 +477,20 @@ public final class Distributor implements Loop.HandOffs {
   public void passOn(List<Message> messages, SubscriptionFilter filter) {
     assert loop.inEventLoop();
     if (!router.hasQueue(filter)) {
-      messages.forEach(one -> chooseAgain(one, filter));
+      messages.forEach(message -> chooseAgain(message, filter));
       return;
     }
-    List<Message> forQueue = messages.stream().filter(one -> one.qos() > 0).toList();
-    messages.stream().filter(one -> one.qos() == 0).forEach(one -> chooseAgain(one, filter));
+    List<Message> forQueue = messages.stream().filter(message -> message.qos() > 0).toList();
+    messages.stream()
+        .filter(message -> message.qos() == 0)
+        .forEach(message -> chooseAgain(message, filter));
     if (!forQueue.isEmpty()) {
       loop.lane()
           .submit(
               new Command.PutBack(filter, forQueue),
               outcome -> {
                 if (!(outcome instanceof Outcome.Found(boolean found)) || !found) {
-                  forQueue.forEach(one -> chooseAgain(one, filter));
+                  forQueue.forEach(message -> chooseAgain(message, filter));
                 }
               });
     }
@@ -506,11 +508,11 @@ public final class Distributor implements Loop.HandOffs {
   }
 
   /// Sends a message to any member of a shared group.
-  public void chooseAgain(Message one, SubscriptionFilter filter) {
+  public void chooseAgain(Message message, SubscriptionFilter filter) {
     assert loop.inEventLoop();
     loop.updateTime();
-    Route route = routes.of(one.topic(), one.topicBytes());
-    delivery.begin(one, loop.nowMillis());
+    Route route = routes.of(message.topic(), message.topicBytes());
+    delivery.begin(message, loop.nowMillis());
     distributeToMember(filter, route);
     delivery.end();
   }
@@ -582,20 +584,20 @@ public final class Distributor implements Loop.HandOffs {
           touched.add(to);
         }
         if (touched.size() <= MessageTrace.TOLD_MAX || filters.containsKey(to)) {
-          filters.merge(to, quotedFilter(subscription), (some, more) -> some + ", " + more);
+          filters.merge(to, quotedFilter(subscription), (earlier, more) -> earlier + ", " + more);
         }
       }
     }
-    int told = Math.min(touched.size(), MessageTrace.TOLD_MAX);
+    int tracedCount = Math.min(touched.size(), MessageTrace.TOLD_MAX);
     for (int i = 0; i < touched.size(); i++) {
       Subscriber to = touched.get(i);
       int qos = to.mergedQos(delivery);
       DeliveryOutcome outcome = to.offerMerged(delivery);
-      String by = i < told ? filters.get(to) : null;
-      PublishTracing.delivered(trace, to.clientId(), by, qos, outcome, loop.lastDrop());
+      String matchedFilters = i < tracedCount ? filters.get(to) : null;
+      PublishTracing.delivered(trace, to.clientId(), matchedFilters, qos, outcome, loop.lastDrop());
     }
-    if (touched.size() > told) {
-      trace.add("deliver", "more", (touched.size() - told) + " more subscribers");
+    if (touched.size() > tracedCount) {
+      trace.add("deliver", "more", (touched.size() - tracedCount) + " more subscribers");
     }
     touched.clear();
   }

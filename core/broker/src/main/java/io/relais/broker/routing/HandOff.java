@@ -105,10 +105,10 @@ final class HandOff {
     /// @param start where the message begins if it was copied as bytes
     private void deliver(int i, int start) {
       Delivery delivery = to.delivery();
-      Object one = what[i];
-      if (one instanceof Message message) {
+      Object item = what[i];
+      if (item instanceof Message message) {
         delivery.begin(message, to.loop().nowMillis());
-      } else if (one instanceof Followed(Message message, MessageTrace trace)) {
+      } else if (item instanceof Followed(Message message, MessageTrace trace)) {
         delivery.begin(message, to.loop().nowMillis());
         delivery.follow(trace);
       } else {

@@ -74,8 +74,8 @@ public final class PublishTracing {
   /// @param stored whether it is already in queues
   /// @return null if this message is not traced
   @Nullable MessageTrace beginOwn(Delivery message, Route route, boolean stored) {
-    boolean isNews = route.refusal() == null || route.watches().length > 0;
-    if (!isNews || !traces.wants(route.watches())) {
+    boolean isTraceable = route.refusal() == null || route.watches().length > 0;
+    if (!isTraceable || !traces.wants(route.watches())) {
       return null;
     }
     MessageTrace trace = begin(message, route, 0);
@@ -135,12 +135,12 @@ public final class PublishTracing {
   ///
   /// @param route null if the topic is unknown
   public void tooLarge(
-      SessionStatus session, TracedPublish publish, @Nullable Route route, String why) {
+      SessionStatus session, TracedPublish publish, @Nullable Route route, String reason) {
     Watch[] watches = route == null ? new Watch[0] : route.watches();
     if (traces.wantsRefused(watches)) {
       MessageTrace trace = traces.refused(publish, watches);
       trace.by(session.client());
-      trace.refused("size", MessageTrace.Ending.DENIED, why);
+      trace.refused("size", MessageTrace.Ending.DENIED, reason);
     }
   }
 
@@ -190,14 +190,14 @@ public final class PublishTracing {
   /// Records the outcome for a subscriber.
   ///
   /// @param filters the matching subscriptions; null: only count the outcome
-  /// @param why the reason if the message was dropped
+  /// @param dropReason the reason if the message was dropped
   static void delivered(
       MessageTrace trace,
       String clientId,
       @Nullable String filters,
       int qos,
       DeliveryOutcome outcome,
-      @Nullable DropReason why) {
+      @Nullable DropReason dropReason) {
     switch (outcome) {
       case SENT -> trace.delivered();
       case QUEUED -> trace.queued();
@@ -217,7 +217,8 @@ public final class PublishTracing {
                   + ", with QoS "
                   + qos
                   + ": the client is busy with earlier messages";
-          case DROPPED -> "not sent to " + receiver + ": " + (why == null ? "?" : why.label());
+          case DROPPED ->
+              "not sent to " + receiver + ": " + (dropReason == null ? "?" : dropReason.label());
         };
     trace.add("deliver", outcome.name().toLowerCase(Locale.ROOT), detail);
   }
@@ -234,10 +235,10 @@ public final class PublishTracing {
   }
 
   private void queues(Map<String, List<StoredSubscription>> sessions, MessageTrace trace) {
-    int told = 0;
-    for (Map.Entry<String, List<StoredSubscription>> one : sessions.entrySet()) {
-      boolean isPublisher = one.getKey().equals(trace.clientId());
-      List<StoredSubscription> subscriptions = new ArrayList<>(one.getValue());
+    int queuedCount = 0;
+    for (Map.Entry<String, List<StoredSubscription>> entry : sessions.entrySet()) {
+      boolean isPublisher = entry.getKey().equals(trace.clientId());
+      List<StoredSubscription> subscriptions = new ArrayList<>(entry.getValue());
       if (isPublisher && subscriptions.removeIf(StoredSubscription::noLocal)) {
         trace.add(
             "deliver",
@@ -247,13 +248,13 @@ public final class PublishTracing {
       if (subscriptions.isEmpty()) {
         continue;
       }
-      boolean connected = isConnected.test(one.getKey());
-      int most = subscriptions.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
-      int qos = Math.min(most, trace.qos());
+      boolean connected = isConnected.test(entry.getKey());
+      int maxQos = subscriptions.stream().mapToInt(StoredSubscription::qos).max().orElse(0);
+      int qos = Math.min(maxQos, trace.qos());
       if (qos == 0 && connected) {
         trace.queued(); // the store delivers the message after those already queued
       }
-      if (qos == 0 || ++told > MessageTrace.TOLD_MAX) {
+      if (qos == 0 || ++queuedCount > MessageTrace.TOLD_MAX) {
         continue;
       }
       List<String> filters =
@@ -263,13 +264,13 @@ public final class PublishTracing {
           "queued",
           "queued for '%s', subscription %s, with QoS %d: the client is %s"
               .formatted(
-                  one.getKey(),
+                  entry.getKey(),
                   String.join(", ", filters),
                   qos,
                   connected ? "connected and receiving its queued messages" : "offline"));
     }
-    if (told > MessageTrace.TOLD_MAX) {
-      trace.add("queue", "more", (told - MessageTrace.TOLD_MAX) + " more sessions");
+    if (queuedCount > MessageTrace.TOLD_MAX) {
+      trace.add("queue", "more", (queuedCount - MessageTrace.TOLD_MAX) + " more sessions");
     }
   }
 

@@ -15,16 +15,16 @@ record RemoteGroup(
   /// Chooses the node whose member gets a message. A node with more members is chosen more often.
   /// All nodes count the members in the same order, so a hash leads to the same member everywhere.
   ///
-  /// @param own the name of this node
+  /// @param localNode the name of this node
   /// @return null: this node
-  @Nullable RemoteSubscriber choose(String own, @Nullable String publisher, String topic) {
+  @Nullable RemoteSubscriber choose(String localNode, @Nullable String publisher, String topic) {
     SharedGroup group = tree.group(filter);
-    int here = group == null ? 0 : group.size();
+    int localMembers = group == null ? 0 : group.size();
     int before = 0;
-    int all = here;
+    int all = localMembers;
     for (RemoteMembers members : elsewhere) {
       all += members.count();
-      before += members.node().name().compareTo(own) < 0 ? members.count() : 0;
+      before += members.node().name().compareTo(localNode) < 0 ? members.count() : 0;
     }
     SharedPolicy policy = tree.policy();
     int turn =
@@ -32,10 +32,10 @@ record RemoteGroup(
             ? ThreadLocalRandom.current().nextInt(all)
             : elsewhere.getFirst().turn().getAndIncrement();
     int place = SharedGroup.choose(policy, publisher, topic, turn, all);
-    if (place >= before && place < before + here) {
+    if (place >= before && place < before + localMembers) {
       return null;
     }
-    place -= place < before ? 0 : here;
+    place -= place < before ? 0 : localMembers;
     for (int i = 0; i < elsewhere.size(); i++) {
       place -= elsewhere.get(i).count();
       if (place < 0) {

@@ -12,12 +12,12 @@ public interface RemoteSubscriber {
 
   /// Adds the loop's current message to its batch.
   ///
-  /// @param behind see [Distributor#sendBehind]
+  /// @param logPosition see [Distributor#sendBehind]
   /// @param group only a member of this group gets the message; null: all subscribers
   /// @return whether the message starts a batch, which must be flushed at the end of the turn
-  boolean add(Loop loop, long behind, Delivery message, @Nullable SubscriptionFilter group);
+  boolean add(Loop loop, long logPosition, Delivery message, @Nullable SubscriptionFilter group);
 
-  void flush(Loop loop, long behind);
+  void flush(Loop loop, long logPosition);
 
   /// Sends a frame that may get lost. Any thread.
   void send(byte[] frame);

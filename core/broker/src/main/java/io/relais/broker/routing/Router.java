@@ -256,7 +256,7 @@ public final class Router {
     return groups.isEmpty()
         ? NO_REMOTE_GROUPS
         : groups.entrySet().stream()
-            .map(one -> new RemoteGroup(one.getKey(), one.getValue(), connected))
+            .map(entry -> new RemoteGroup(entry.getKey(), entry.getValue(), connected))
             .toArray(RemoteGroup[]::new);
   }
 

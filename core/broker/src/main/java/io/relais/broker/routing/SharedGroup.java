@@ -42,14 +42,14 @@ public final class SharedGroup {
 
   /// Do not change the array.
   public Subscription[] members() {
-    Subscription[] now = members;
-    return now == null ? copyMembers() : now;
+    Subscription[] candidates = members;
+    return candidates == null ? copyMembers() : candidates;
   }
 
   private synchronized Subscription[] copyMembers() {
-    Subscription[] now = joined.toArray(NONE);
-    members = now;
-    return now;
+    Subscription[] candidates = joined.toArray(NONE);
+    members = candidates;
+    return candidates;
   }
 
   public int size() {
@@ -91,33 +91,33 @@ public final class SharedGroup {
 
   /// @return null if there are no members
   @Nullable Subscription choose(@Nullable String publisher, String topic) {
-    Subscription[] now = members();
-    return now.length == 0 ? null : choose(now, publisher, topic);
+    Subscription[] candidates = members();
+    return candidates.length == 0 ? null : choose(candidates, publisher, topic);
   }
 
   /// Chooses a member that has room for a message. If the message determines the member, only that
   /// one is considered.
   ///
-  /// @param now some or all of the members
+  /// @param candidates some or all of the members
   /// @return null if there is none
   public @Nullable Subscription choose(
-      Subscription[] now,
+      Subscription[] candidates,
       @Nullable String publisher,
       String topic,
       Predicate<Subscription> canTake) {
-    if (now.length == 0) {
+    if (candidates.length == 0) {
       return null;
     }
-    Subscription first = choose(now, publisher, topic);
+    Subscription first = choose(candidates, publisher, topic);
     if (canTake.test(first)) {
       return first;
     }
     if (choosesByMessage()) {
       return null;
     }
-    int from = Arrays.asList(now).indexOf(first);
-    for (int i = 1; i < now.length; i++) {
-      Subscription other = now[(from + i) % now.length];
+    int from = Arrays.asList(candidates).indexOf(first);
+    for (int i = 1; i < candidates.length; i++) {
+      Subscription other = candidates[(from + i) % candidates.length];
       if (canTake.test(other)) {
         return other;
       }
@@ -125,30 +125,31 @@ public final class SharedGroup {
     return null;
   }
 
-  private Subscription choose(Subscription[] now, @Nullable String publisher, String topic) {
+  private Subscription choose(Subscription[] candidates, @Nullable String publisher, String topic) {
     return switch (policy) {
-      case ROUND_ROBIN -> now[Math.floorMod(turn.getAndIncrement(), now.length)];
-      case RANDOM -> now[ThreadLocalRandom.current().nextInt(now.length)];
+      case ROUND_ROBIN -> candidates[Math.floorMod(turn.getAndIncrement(), candidates.length)];
+      case RANDOM -> candidates[ThreadLocalRandom.current().nextInt(candidates.length)];
       case STICKY -> {
         Subscription chosen = favourite;
-        if (chosen == null || !Arrays.asList(now).contains(chosen)) {
-          chosen = now[ThreadLocalRandom.current().nextInt(now.length)];
+        if (chosen == null || !Arrays.asList(candidates).contains(chosen)) {
+          chosen = candidates[ThreadLocalRandom.current().nextInt(candidates.length)];
           favourite = chosen;
         }
         yield chosen;
       }
-      case HASH_CLIENT -> now[spread(publisher == null ? 0 : publisher.hashCode(), now.length)];
-      case HASH_TOPIC -> now[spread(topic.hashCode(), now.length)];
+      case HASH_CLIENT ->
+          candidates[spread(publisher == null ? 0 : publisher.hashCode(), candidates.length)];
+      case HASH_TOPIC -> candidates[spread(topic.hashCode(), candidates.length)];
       case LEAST_IN_FLIGHT -> {
-        int first = Math.floorMod(turn.getAndIncrement(), now.length); // rotates among ties
-        Subscription least = now[first];
-        for (int i = 1; i < now.length; i++) {
-          Subscription other = now[(first + i) % now.length];
-          if (load(other) < load(least)) {
-            least = other;
+        int first = Math.floorMod(turn.getAndIncrement(), candidates.length); // rotates among ties
+        Subscription leastLoaded = candidates[first];
+        for (int i = 1; i < candidates.length; i++) {
+          Subscription other = candidates[(first + i) % candidates.length];
+          if (load(other) < load(leastLoaded)) {
+            leastLoaded = other;
           }
         }
-        yield least;
+        yield leastLoaded;
       }
     };
   }

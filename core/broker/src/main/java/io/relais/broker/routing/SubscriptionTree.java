@@ -138,8 +138,8 @@ public final class SubscriptionTree {
 
   /// Any thread. The same is true for [#remove(String, Tap)].
   public synchronized void add(String filter, Tap tap) {
-    Leaf there = tree.get(filter);
-    Leaf leaf = there == null ? empty : there;
+    Leaf existing = tree.get(filter);
+    Leaf leaf = existing == null ? empty : existing;
     Tap[] taps = Arrays.copyOf(leaf.taps, leaf.taps.length + 1);
     taps[leaf.taps.length] = tap;
     put(filter, leaf.with(taps));
@@ -166,8 +166,8 @@ public final class SubscriptionTree {
 
   /// Any thread. The same is true for [#remove(TopicMeter)].
   public synchronized void add(TopicMeter meter) {
-    Leaf there = tree.get(meter.filter());
-    Leaf leaf = there == null ? empty : there;
+    Leaf existing = tree.get(meter.filter());
+    Leaf leaf = existing == null ? empty : existing;
     TopicMeter[] meters = Arrays.copyOf(leaf.meters, leaf.meters.length + 1);
     meters[leaf.meters.length] = meter;
     put(meter.filter(), leaf.with(meters));
@@ -188,8 +188,8 @@ public final class SubscriptionTree {
   ///
   /// @param persistent whether it is the list for persistent sessions
   public synchronized SubscriptionList attach(String filter, int loop, boolean persistent) {
-    Leaf there = tree.get(filter);
-    Leaf leaf = there == null ? empty : there;
+    Leaf existing = tree.get(filter);
+    Leaf leaf = existing == null ? empty : existing;
     SubscriptionList list = leaf.lists(persistent)[loop];
     if (list == null) {
       list = new SubscriptionList();
@@ -211,19 +211,19 @@ public final class SubscriptionTree {
     String filter = shared.filter();
     Leaf before = tree.get(filter);
     Leaf leaf = before == null ? empty : before;
-    for (SharedGroup there : leaf.groups) {
-      if (there.filter.equals(shared)) {
-        there.join(member);
-        followers.forEach(follower -> follower.onMembers(there));
+    for (SharedGroup existingGroup : leaf.groups) {
+      if (existingGroup.filter.equals(shared)) {
+        existingGroup.join(member);
+        followers.forEach(follower -> follower.onMembers(existingGroup));
         return;
       }
     }
-    var made = new SharedGroup(shared, policy);
-    made.join(member);
+    var newGroup = new SharedGroup(shared, policy);
+    newGroup.join(member);
     SharedGroup[] groups = Arrays.copyOf(leaf.groups, leaf.groups.length + 1);
-    groups[leaf.groups.length] = made;
+    groups[leaf.groups.length] = newGroup;
     put(filter, leaf.with(groups));
-    followers.forEach(follower -> follower.onMembers(made));
+    followers.forEach(follower -> follower.onMembers(newGroup));
   }
 
   public synchronized void leave(Subscription member) {
@@ -234,12 +234,12 @@ public final class SubscriptionTree {
       return;
     }
     List<SharedGroup> groups = new ArrayList<>(List.of(leaf.groups));
-    for (SharedGroup there : leaf.groups) {
-      if (there.filter.equals(shared)) {
-        there.leave(member);
-        followers.forEach(follower -> follower.onMembers(there));
-        if (there.isEmpty()) {
-          groups.remove(there);
+    for (SharedGroup existingGroup : leaf.groups) {
+      if (existingGroup.filter.equals(shared)) {
+        existingGroup.leave(member);
+        followers.forEach(follower -> follower.onMembers(existingGroup));
+        if (existingGroup.isEmpty()) {
+          groups.remove(existingGroup);
           put(filter, leaf.with(groups.toArray(NO_GROUPS)));
         }
         return;
@@ -251,9 +251,9 @@ public final class SubscriptionTree {
   public @Nullable SharedGroup group(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     if (leaf != null) {
-      for (SharedGroup there : leaf.groups) {
-        if (there.filter.equals(shared)) {
-          return there;
+      for (SharedGroup existingGroup : leaf.groups) {
+        if (existingGroup.filter.equals(shared)) {
+          return existingGroup;
         }
       }
     }
@@ -265,7 +265,9 @@ public final class SubscriptionTree {
     Leaf leaf = tree.get(shared.filter());
     return leaf == null || leaf.remoteMembers.length == 0
         ? List.of()
-        : Arrays.stream(leaf.remoteMembers).filter(one -> one.group().equals(shared)).toList();
+        : Arrays.stream(leaf.remoteMembers)
+            .filter(members -> members.group().equals(shared))
+            .toList();
   }
 
   private void put(String filter, Leaf leaf) {
@@ -275,9 +277,9 @@ public final class SubscriptionTree {
     } else {
       tree.put(filter, leaf);
     }
-    boolean wanted = before != null && before.wantsMessages();
-    if (leaf.wantsMessages() != wanted) {
-      followers.forEach(follower -> follower.onChange(filter, !wanted));
+    boolean wantedBefore = before != null && before.wantsMessages();
+    if (leaf.wantsMessages() != wantedBefore) {
+      followers.forEach(follower -> follower.onChange(filter, !wantedBefore));
     }
   }
 
@@ -285,16 +287,16 @@ public final class SubscriptionTree {
 
   /// Reports all filters with subscribers to the follower, and then each change.
   public synchronized void follow(Follower follower) {
-    List<String> standing = new ArrayList<>();
+    List<String> subscribedFilters = new ArrayList<>();
     List<SharedGroup> groups = new ArrayList<>();
     tree.forEach(
         (filter, leaf) -> {
           if (leaf.wantsMessages()) {
-            standing.add(filter);
+            subscribedFilters.add(filter);
           }
           groups.addAll(Arrays.asList(leaf.groups));
         });
-    follower.onAll(standing, groups);
+    follower.onAll(subscribedFilters, groups);
     followers.add(follower);
   }
 
@@ -304,8 +306,8 @@ public final class SubscriptionTree {
 
   /// A node has subscribers for a filter.
   public synchronized void add(String filter, RemoteSubscriber node) {
-    Leaf there = tree.get(filter);
-    Leaf leaf = there == null ? empty : there;
+    Leaf existing = tree.get(filter);
+    Leaf leaf = existing == null ? empty : existing;
     if (!Arrays.asList(leaf.nodes).contains(node)) {
       RemoteSubscriber[] nodes = Arrays.copyOf(leaf.nodes, leaf.nodes.length + 1);
       nodes[leaf.nodes.length] = node;
@@ -320,7 +322,7 @@ public final class SubscriptionTree {
           filter,
           leaf.with(
               Arrays.stream(leaf.nodes)
-                  .filter(one -> one != node)
+                  .filter(other -> other != node)
                   .toArray(RemoteSubscriber[]::new)));
     }
   }
@@ -328,13 +330,13 @@ public final class SubscriptionTree {
   /// Updates the number of members that another node has in a shared group.
   public synchronized void set(RemoteMembers members) {
     String filter = members.group().filter();
-    Leaf there = tree.get(filter);
-    Leaf leaf = there == null ? empty : there;
+    Leaf existing = tree.get(filter);
+    Leaf leaf = existing == null ? empty : existing;
     List<RemoteMembers> all = new ArrayList<>(Arrays.asList(leaf.remoteMembers));
-    all.removeIf(one -> one.node() == members.node() && one.group().equals(members.group()));
+    all.removeIf(other -> other.node() == members.node() && other.group().equals(members.group()));
     if (members.count() > 0) {
       all.add(members);
-      all.sort(Comparator.comparing(one -> one.node().name()));
+      all.sort(Comparator.comparing(entry -> entry.node().name()));
     }
     put(filter, leaf.with(all.toArray(RemoteMembers[]::new)));
   }
@@ -356,9 +358,9 @@ public final class SubscriptionTree {
     List<RemoteMembers> members = new ArrayList<>();
     tree.forEach(
         (filter, leaf) -> {
-          for (RemoteMembers one : leaf.remoteMembers) {
-            if (one.node() == node) {
-              members.add(new RemoteMembers(one.group(), node, 0));
+          for (RemoteMembers entry : leaf.remoteMembers) {
+            if (entry.node() == node) {
+              members.add(new RemoteMembers(entry.group(), node, 0));
             }
           }
         });

@@ -65,19 +65,19 @@ final class ActiveSubscriptions {
   /// In creation order.
   List<StoredSubscription> all() {
     assert loop.inEventLoop();
-    return byFilter.values().stream().map(one -> one.stored).toList();
+    return byFilter.values().stream().map(subscription -> subscription.stored).toList();
   }
 
   int replayCount() {
     return replays.size();
   }
 
-  boolean areUnchanged(List<StoredSubscription> wanted) {
-    for (StoredSubscription one : wanted) {
-      Subscription there = byFilter.get(one.filter());
-      if (there == null
-          || !there.stored.equals(one)
-          || one.filter().kind() != SubscriptionFilter.Kind.PLAIN) {
+  boolean areUnchanged(List<StoredSubscription> requested) {
+    for (StoredSubscription subscription : requested) {
+      Subscription existing = byFilter.get(subscription.filter());
+      if (existing == null
+          || !existing.stored.equals(subscription)
+          || subscription.filter().kind() != SubscriptionFilter.Kind.PLAIN) {
         return false;
       }
     }
@@ -141,13 +141,13 @@ final class ActiveSubscriptions {
   }
 
   /// Determines the start position of each new replay, one replay at a time.
-  void placeReplays(Runnable then) {
+  void placeReplays(Runnable onPlaced) {
     for (Replay replay : replays.values()) {
-      if (replay.place(() -> placeReplays(then))) {
+      if (replay.place(() -> placeReplays(onPlaced))) {
         return;
       }
     }
-    then.run();
+    onPlaced.run();
   }
 
   /// Lets a queue or a stream send its messages, now that the client has its SUBACK or CONNACK.

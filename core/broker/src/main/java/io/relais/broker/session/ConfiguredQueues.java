@@ -16,7 +16,8 @@ public final class ConfiguredQueues {
 
   public void set(List<SubscriptionFilter> queues) {
     byName =
-        queues.stream().collect(toUnmodifiableMap(one -> requireNonNull(one.group()), one -> one));
+        queues.stream()
+            .collect(toUnmodifiableMap(queue -> requireNonNull(queue.group()), queue -> queue));
   }
 
   /// The configured queue with the same name as `queue`, or null.

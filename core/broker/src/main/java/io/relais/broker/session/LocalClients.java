@@ -18,22 +18,23 @@ public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSu
   }
 
   @Override
-  public void flush(Runnable then) {
+  public void flush(Runnable onFlushed) {
     loop.afterAllTurns(
         () -> {
           if (sessionRegistry.size() == 0 && isDrained.getAsBoolean()) {
-            then.run(); // there is nothing to flush, so a slow disk need not delay the other nodes
+            onFlushed
+                .run(); // there is nothing to flush, so a slow disk need not delay the other nodes
           } else { // the store responds to a query after it has applied all earlier commands
-            loop.lane().look(unused -> true, unused -> then.run());
+            loop.lane().look(unused -> true, unused -> onFlushed.run());
           }
         });
   }
 
   @Override
-  public void release(String clientId, Runnable then) {
+  public void release(String clientId, Runnable onReleased) {
     Session session = sessionRegistry.get(clientId);
     if (session == null) {
-      then.run();
+      onReleased.run();
       return;
     }
     SessionConnection connection = session.connection();
@@ -45,9 +46,9 @@ public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSu
               if (connection.isClaimingSession()) {
                 // The client connects to two nodes at once. If each connection closed the other,
                 // neither would survive. The later claim in the log wins.
-                then.run();
+                onReleased.run();
               } else {
-                connection.life().yieldSession(then);
+                connection.life().yieldSession(onReleased);
               }
             });
   }

@@ -96,8 +96,8 @@ public final class Session {
     this.distributor = parts.distributor();
     this.connection = connection;
     this.address = client.address();
-    Packet.Will said = connect.will();
-    this.will = said == null ? null : new WillRights(said);
+    Packet.Will connectWill = connect.will();
+    this.will = connectWill == null ? null : new WillRights(connectWill);
     this.rechecks = parts.rechecks();
     this.bridge = connect.bridge();
     this.unnamed = connect.clientId().isEmpty();
@@ -218,8 +218,8 @@ public final class Session {
     return status.isOpen();
   }
 
-  public void onReauthenticated(Client as) {
-    status.onReauthenticated(as);
+  public void onReauthenticated(Client newClient) {
+    status.onReauthenticated(newClient);
     onPolicy();
     requestRecheck(true);
   }
@@ -307,7 +307,7 @@ public final class Session {
   // ---- start and end
 
   /// See [ReadRights#review]. Call this before [#open].
-  public void review(Outcome.Claimed claimed, Runnable then) {
+  public void review(Outcome.Claimed claimed, Runnable onReviewed) {
     status.onClaimed(claimed.epoch()); // so that a takeover is noticed meanwhile
     outbound
         .rights()
@@ -316,7 +316,7 @@ public final class Session {
             ReadRights.Scope.RESUME,
             isDecided -> {
               if (isDecided) {
-                then.run();
+                onReviewed.run();
               }
             });
   }
@@ -361,17 +361,17 @@ public final class Session {
     subscriptions.end();
     // Only now, so that the group cannot choose this session again.
     unsent.forEach((filter, messages) -> distributor.passOn(messages, filter));
-    Command.Parting how = withoutWill ? Command.Parting.GOODBYE : parting;
+    Command.Parting effectiveParting = withoutWill ? Command.Parting.GOODBYE : parting;
     Runnable released =
         () -> {
           outbound.groupMember().onReleased();
           ended.run();
         };
-    inbound.end(() -> release(claimed, how, newExpirySeconds, released));
+    inbound.end(() -> release(claimed, effectiveParting, newExpirySeconds, released));
   }
 
   private void release(
-      boolean claimed, Command.Parting how, long newExpirySeconds, Runnable ended) {
+      boolean claimed, Command.Parting parting, long newExpirySeconds, Runnable ended) {
     // The store applies these commands after everything else that the session submitted.
     boolean holdsExclusives = subscriptions.dropExclusives(claimed ? () -> {} : ended);
     if (claimed) {
@@ -380,7 +380,11 @@ public final class Session {
           .lane()
           .submit(
               new Command.LeaveSession(
-                  status.clientId(), status.epoch(), how, newExpirySeconds, outbound.sentBelow()),
+                  status.clientId(),
+                  status.epoch(),
+                  parting,
+                  newExpirySeconds,
+                  outbound.sentBelow()),
               outcome -> ended.run());
     } else if (!holdsExclusives) {
       ended.run();

@@ -23,12 +23,12 @@ public interface SessionConnection extends ConnectionControl {
     void onSessionTaken(long epoch);
 
     /// Another connection with the same client ID waits for the session.
-    void yieldSession(Runnable then);
+    void yieldSession(Runnable onEnded);
 
-    void end(ReasonCode reason, Runnable then);
+    void end(ReasonCode reason, Runnable onEnded);
 
     /// Like [#end], but tells the client nothing.
-    void drop(Runnable then);
+    void drop(Runnable onEnded);
   }
 
   Activity deadlines();

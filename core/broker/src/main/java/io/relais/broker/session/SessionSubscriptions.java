@@ -136,12 +136,12 @@ public final class SessionSubscriptions {
 
   /// Adds subscriptions that the access rules allow.
   ///
-  /// @param allowedBy the version of the rules that authorized the subscriptions
+  /// @param policyVersion the version of the rules that authorized the subscriptions
   /// @param done gets a reason code for each subscription, in order, on this loop
-  void add(List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
+  void add(List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
     assert loop.inEventLoop();
-    if (remote.isCluster() && session.isPersistent() && active.areUnchanged(wanted)) {
-      renew(wanted, allowedBy, done);
+    if (remote.isCluster() && session.isPersistent() && active.areUnchanged(requested)) {
+      renew(requested, policyVersion, done);
       return;
     }
     // Messages published earlier on other nodes must arrive as retained messages, or not at all.
@@ -152,9 +152,9 @@ public final class SessionSubscriptions {
             return;
           }
           if (session.isPersistent()) {
-            addToPersistent(wanted, allowedBy, done);
+            addToPersistent(requested, policyVersion, done);
           } else {
-            addToTransient(wanted, allowedBy, done);
+            addToTransient(requested, policyVersion, done);
           }
         });
   }
@@ -162,44 +162,49 @@ public final class SessionSubscriptions {
   /// Most devices resubscribe when they reconnect. If no retained message matches, resubscribing
   /// needs no log entry, and both requests to the other nodes are sent together.
   private void renew(
-      List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
-    int[] pending = {wanted.size() + 1};
+      List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
+    int[] pending = {requested.size() + 1};
     boolean[] needsLog = {false};
-    Runnable one =
+    Runnable countDown =
         () -> {
           if (--pending[0] > 0 || !session.isOpen()) {
             return;
           }
-          if (needsLog[0] || remote.mayBeBehind() || !active.areUnchanged(wanted)) {
-            addToPersistent(wanted, allowedBy, done);
+          if (needsLog[0] || remote.mayBeBehind() || !active.areUnchanged(requested)) {
+            addToPersistent(requested, policyVersion, done);
             return;
           }
           List<ReasonCode> reasons =
-              wanted.stream().map(same -> ReasonCode.granted(same.qos())).toList();
+              requested.stream()
+                  .map(subscription -> ReasonCode.granted(subscription.qos()))
+                  .toList();
           List<StoredSubscription> withRetained =
-              attachAll(wanted, allowedBy, reasons, Collections.nCopies(wanted.size(), true));
+              attachAll(
+                  requested, policyVersion, reasons, Collections.nCopies(requested.size(), true));
           done.accept(reasons);
-          wanted.forEach(active::begin);
+          requested.forEach(active::begin);
           withRetained.forEach(this::sendSystemValues);
         };
     Consumer<RetainedPage> found =
         page -> {
           needsLog[0] |= !page.messages().isEmpty() || page.next() != null;
-          one.run();
+          countDown.run();
         };
-    remote.afterAllKnow(true, loop, one);
+    remote.afterAllKnow(true, loop, countDown);
     remote.afterCatchingUp(
         loop,
         () ->
             loop.afterRetainedSubmitted(
                 () ->
-                    wanted.forEach(
-                        same -> loop.lane().readRetained(same.filter().filter(), null, 1, found))));
+                    requested.forEach(
+                        subscription ->
+                            loop.lane()
+                                .readRetained(subscription.filter().filter(), null, 1, found))));
   }
 
   private void addToPersistent(
-      List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
-    for (StoredSubscription subscription : wanted) {
+      List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
+    for (StoredSubscription subscription : requested) {
       if (subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE) {
         openQueue(
             subscription.filter(), unused -> {}); // without a queue, the next command refuses it
@@ -207,10 +212,11 @@ public final class SessionSubscriptions {
     }
     loop.lane()
         .submit(
-            new Command.Subscribe(session.clientId(), session.epoch(), wanted),
+            new Command.Subscribe(session.clientId(), session.epoch(), requested),
             outcome -> {
-              if (session.isOpen() && outcome instanceof Outcome.Subscribed made) {
-                finishAdding(wanted, allowedBy, made.reasons(), made.existed(), done);
+              if (session.isOpen() && outcome instanceof Outcome.Subscribed subscribed) {
+                finishAdding(
+                    requested, policyVersion, subscribed.reasons(), subscribed.existed(), done);
               }
             });
   }
@@ -236,17 +242,17 @@ public final class SessionSubscriptions {
   /// Only the store knows whether an exclusive filter is free, and whether there is room for a
   /// queue. Submits the requests for all filters at once, and finishes after the last response.
   private void addToTransient(
-      List<StoredSubscription> wanted, int allowedBy, Consumer<List<ReasonCode>> done) {
-    List<ReasonCode> reasons = new ArrayList<>(wanted.size());
-    List<Boolean> existed = new ArrayList<>(wanted.size());
+      List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
+    List<ReasonCode> reasons = new ArrayList<>(requested.size());
+    List<Boolean> existed = new ArrayList<>(requested.size());
     int[] pending = {1};
-    Runnable one =
+    Runnable countDown =
         () -> {
           if (--pending[0] == 0 && session.isOpen()) {
-            finishAdding(wanted, allowedBy, reasons, existed, done);
+            finishAdding(requested, policyVersion, reasons, existed, done);
           }
         };
-    for (StoredSubscription subscription : wanted) {
+    for (StoredSubscription subscription : requested) {
       int index = reasons.size();
       reasons.add(ReasonCode.granted(subscription.qos()));
       existed.add(has(subscription.filter()));
@@ -258,7 +264,7 @@ public final class SessionSubscriptions {
               if (refused != null) {
                 reasons.set(index, refused.reason());
               }
-              one.run();
+              countDown.run();
             });
       } else if (subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE) {
         pending[0]++;
@@ -268,11 +274,11 @@ public final class SessionSubscriptions {
               if (outcome instanceof Outcome.Refused refused) {
                 reasons.set(index, refused.reason());
               }
-              one.run();
+              countDown.run();
             });
       }
     }
-    one.run();
+    countDown.run();
   }
 
   /// @param done gets null if the session has the subscription now
@@ -297,14 +303,14 @@ public final class SessionSubscriptions {
 
   /// @return the subscriptions that get retained messages
   private List<StoredSubscription> attachAll(
-      List<StoredSubscription> wanted,
-      int allowedBy,
+      List<StoredSubscription> requested,
+      int policyVersion,
       List<ReasonCode> reasons,
       List<Boolean> existed) {
     Policy policy = session.policy();
     List<StoredSubscription> withRetained = new ArrayList<>();
-    for (int i = 0; i < wanted.size(); i++) {
-      StoredSubscription subscription = wanted.get(i);
+    for (int i = 0; i < requested.size(); i++) {
+      StoredSubscription subscription = requested.get(i);
       if (reasons.get(i).isError()) {
         continue;
       }
@@ -328,31 +334,32 @@ public final class SessionSubscriptions {
         withRetained.add(subscription);
       }
     }
-    if (allowedBy != session.policyVersion()) {
+    if (policyVersion != session.policyVersion()) {
       onPolicy();
     }
     return withRetained;
   }
 
   private void finishAdding(
-      List<StoredSubscription> wanted,
-      int allowedBy,
+      List<StoredSubscription> requested,
+      int policyVersion,
       List<ReasonCode> reasons,
       List<Boolean> existed,
       Consumer<List<ReasonCode>> done) {
-    List<StoredSubscription> withRetained = attachAll(wanted, allowedBy, reasons, existed);
-    Runnable answer =
+    List<StoredSubscription> withRetained = attachAll(requested, policyVersion, reasons, existed);
+    Runnable sendResponse =
         () -> {
           if (session.isOpen()) {
-            answer(reasons, withRetained, done.andThen(unused -> wanted.forEach(active::begin)));
+            answer(reasons, withRetained, done.andThen(unused -> requested.forEach(active::begin)));
           }
         };
     // A message that is published on another node after the SUBACK must reach this client.
     boolean durable =
         session.isPersistent()
-            || wanted.stream()
-                .anyMatch(one -> one.filter().kind() == SubscriptionFilter.Kind.QUEUE);
-    active.placeReplays(() -> remote.afterAllKnow(durable, loop, answer));
+            || requested.stream()
+                .anyMatch(
+                    subscription -> subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE);
+    active.placeReplays(() -> remote.afterAllKnow(durable, loop, sendResponse));
   }
 
   private void answer(
@@ -363,7 +370,7 @@ public final class SessionSubscriptions {
       done.accept(reasons);
       return;
     }
-    Runnable answer =
+    Runnable sendResponse =
         () -> {
           done.accept(reasons);
           withRetained.forEach(this::sendSystemValues);
@@ -371,7 +378,7 @@ public final class SessionSubscriptions {
     loop.afterRetainedSubmitted(
         () -> {
           if (session.isOpen()) {
-            outbound.retained().begin(withRetained, this::has, answer);
+            outbound.retained().begin(withRetained, this::has, sendResponse);
           }
         });
   }

@@ -41,8 +41,8 @@ public final class SubscribeRequest {
     ReasonCode reason = ReasonCode.UNSPECIFIED_ERROR;
     @Nullable String why;
 
-    Result(Packet.Subscription asked) {
-      this.asked = asked;
+    Result(Packet.Subscription requested) {
+      this.asked = requested;
     }
   }
 
@@ -84,16 +84,19 @@ public final class SubscribeRequest {
     if (results.size() + following.subscriptions().size() > JOINED_FILTERS_MAX) {
       return false;
     }
-    packets.getLast().subscriptions().forEach(asked -> filtersOfEarlierPackets.add(asked.filter()));
+    packets
+        .getLast()
+        .subscriptions()
+        .forEach(requested -> filtersOfEarlierPackets.add(requested.filter()));
     try {
-      for (Packet.Subscription asked : following.subscriptions()) {
-        if (filtersOfEarlierPackets.contains(asked.filter())) {
+      for (Packet.Subscription requested : following.subscriptions()) {
+        if (filtersOfEarlierPackets.contains(requested.filter())) {
           return false;
         }
-        var unused = parse(asked);
+        var unused = parse(requested);
       }
       return true;
-    } catch (MalformedPacket reportedInItsTurn) {
+    } catch (MalformedPacket reportedLater) {
       return false;
     }
   }
@@ -102,8 +105,8 @@ public final class SubscribeRequest {
   public void add(Packet.Subscribe subscribe) throws MalformedPacket {
     packets.add(subscribe);
     int id = subscribe.properties().intValue(Property.SUBSCRIPTION_IDENTIFIER, 0);
-    for (Packet.Subscription asked : subscribe.subscriptions()) {
-      var result = new Result(asked);
+    for (Packet.Subscription requested : subscribe.subscriptions()) {
+      var result = new Result(requested);
       results.add(result);
       FilterCheck.Passed passed = check(result);
       if (passed == null) {
@@ -139,9 +142,9 @@ public final class SubscribeRequest {
           new StoredSubscription(
               filter,
               passed.qos(),
-              asked.noLocal() || bridged,
-              asked.retainAsPublished() || bridged,
-              asked.retainHandling(),
+              requested.noLocal() || bridged,
+              requested.retainAsPublished() || bridged,
+              requested.retainHandling(),
               id));
     }
   }
@@ -159,9 +162,9 @@ public final class SubscribeRequest {
     }
   }
 
-  private static SubscriptionFilter parse(Packet.Subscription asked) throws MalformedPacket {
-    SubscriptionFilter filter = parse(asked.filter());
-    if (filter.kind() == SubscriptionFilter.Kind.SHARED && asked.noLocal()) {
+  private static SubscriptionFilter parse(Packet.Subscription requested) throws MalformedPacket {
+    SubscriptionFilter filter = parse(requested.filter());
+    if (filter.kind() == SubscriptionFilter.Kind.SHARED && requested.noLocal()) {
       throw new MalformedPacket( // [MQTT-3.8.3-4]
           ReasonCode.PROTOCOL_ERROR, "No Local cannot be used with a shared subscription");
     }
@@ -169,20 +172,20 @@ public final class SubscribeRequest {
   }
 
   private FilterCheck.@Nullable Passed check(Result result) throws MalformedPacket {
-    Packet.Subscription asked = result.asked;
-    return switch (filterCheck.of(client, parse(asked), asked.qos(), asked.noLocal())) {
+    Packet.Subscription requested = result.asked;
+    return switch (filterCheck.of(client, parse(requested), requested.qos(), requested.noLocal())) {
       case FilterCheck.Passed passed -> passed;
-      case FilterCheck.Refused(ReasonCode reason, String because) -> {
-        refuse(result, reason, because);
+      case FilterCheck.Refused(ReasonCode reason, String detail) -> {
+        refuse(result, reason, detail);
         yield null;
       }
     };
   }
 
-  private void refuse(Result result, ReasonCode reason, String because) {
-    noteRefusal(result.asked.filter(), "subscription-refused", because);
+  private void refuse(Result result, ReasonCode reason, String detail) {
+    noteRefusal(result.asked.filter(), "subscription-refused", detail);
     result.reason = reason;
-    result.why = because;
+    result.why = detail;
   }
 
   /// @param done gets a SUBACK for each packet, on the loop
@@ -220,11 +223,11 @@ public final class SubscribeRequest {
         .add(
             wanted,
             policyVersion,
-            made -> {
-              for (int i = 0; i < made.size(); i++) {
-                ofWanted.get(i).reason = made.get(i);
-                if (made.get(i) == ReasonCode.QUOTA_EXCEEDED) {
-                  refuse(ofWanted.get(i), made.get(i), refused(wanted.get(i).filter()));
+            reasonCodes -> {
+              for (int i = 0; i < reasonCodes.size(); i++) {
+                ofWanted.get(i).reason = reasonCodes.get(i);
+                if (reasonCodes.get(i) == ReasonCode.QUOTA_EXCEEDED) {
+                  refuse(ofWanted.get(i), reasonCodes.get(i), refused(wanted.get(i).filter()));
                 }
               }
               if (policyVersion != session.status().policyVersion()) {
@@ -293,20 +296,20 @@ public final class SubscribeRequest {
     return subacks;
   }
 
-  private Packet suback(int packetId, List<Result> ofPacket) {
+  private Packet suback(int packetId, List<Result> packetResults) {
     ProtocolVersion version = client.version();
-    List<ReasonCode> reasons = new ArrayList<>(ofPacket.size());
-    String why = null;
-    for (Result result : ofPacket) {
+    List<ReasonCode> reasons = new ArrayList<>(packetResults.size());
+    String reasonString = null;
+    for (Result result : packetResults) {
       // In 3.1, SUBACK has no code for an error. So it grants the subscription, but nothing is
       // delivered.
       boolean saysGranted = version == ProtocolVersion.MQTT_3_1 && result.reason.isError();
       reasons.add(saysGranted ? ReasonCode.granted(result.asked.qos()) : result.reason);
-      why = result.why == null ? why : result.why;
+      reasonString = result.why == null ? reasonString : result.why;
     }
     Properties properties =
-        version.isV5() && why != null
-            ? Properties.builder().add(Property.REASON_STRING, why).build()
+        version.isV5() && reasonString != null
+            ? Properties.builder().add(Property.REASON_STRING, reasonString).build()
             : Properties.NONE;
     return new Packet.Suback(packetId, properties, reasons);
   }

@@ -25,8 +25,8 @@ final class WillRights {
 
   /// Queries the policies other than the access rules.
   ///
-  /// @param then runs later, on the loop
-  void recheck(SessionStatus session, Consumer<Verdict> then) {
+  /// @param onVerdict runs later, on the loop
+  void recheck(SessionStatus session, Consumer<Verdict> onVerdict) {
     var later =
         new BackgroundCheck(
             verdict ->
@@ -36,7 +36,7 @@ final class WillRights {
                     .execute(
                         () -> {
                           remember(verdict);
-                          then.accept(verdict);
+                          onVerdict.accept(verdict);
                         }));
     Verdict verdict = ask(session.otherPolicies(), session, later);
     if (verdict != Verdict.LATER) {

@@ -74,15 +74,15 @@ public final class Tenancy {
 
   private Tenancy(Settings settings, Map<String, Tenant> before, String node) {
     this.settings = settings;
-    for (TenantSettings one : settings.tenants) {
+    for (TenantSettings tenantSettings : settings.tenants) {
       Tenant tenant =
           Objects.requireNonNullElseGet(
-              before.get(one.mount().prefix()), () -> new Tenant(one, node));
-      tenant.change(one);
-      byPrefix.put(one.mount().prefix(), tenant);
-      one.listeners().forEach(name -> byListener.put(name, tenant));
-      one.users().forEach(name -> byUser.put(name, tenant));
-      one.groups().forEach(name -> byGroup.put(name, tenant));
+              before.get(tenantSettings.mount().prefix()), () -> new Tenant(tenantSettings, node));
+      tenant.change(tenantSettings);
+      byPrefix.put(tenantSettings.mount().prefix(), tenant);
+      tenantSettings.listeners().forEach(name -> byListener.put(name, tenant));
+      tenantSettings.users().forEach(name -> byUser.put(name, tenant));
+      tenantSettings.groups().forEach(name -> byGroup.put(name, tenant));
     }
   }
 

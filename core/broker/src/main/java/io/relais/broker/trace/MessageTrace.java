@@ -79,8 +79,8 @@ public final class MessageTrace {
     return client;
   }
 
-  public void by(Client who) {
-    client = who;
+  public void by(Client publisher) {
+    client = publisher;
   }
 
   public String topic() {
@@ -110,9 +110,9 @@ public final class MessageTrace {
   }
 
   public Ending ending() {
-    Ending no = refused;
-    if (no != null) {
-      return no;
+    Ending refusal = refused;
+    if (refusal != null) {
+      return refusal;
     }
     if (delivered) {
       return Ending.DELIVERED;
@@ -152,9 +152,9 @@ public final class MessageTrace {
     }
   }
 
-  public void refused(String step, Ending how, String why) {
-    refused = how;
-    add(step, how.label(), why);
+  public void refused(String step, Ending outcome, String reason) {
+    refused = outcome;
+    add(step, outcome.label(), reason);
   }
 
   /// A subscriber gets the message from its queue, now or later.

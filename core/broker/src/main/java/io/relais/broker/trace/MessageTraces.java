@@ -23,12 +23,12 @@ public final class MessageTraces {
   private int left;
   private int leftOfRefused;
 
-  /// @param most the number of messages to remember; 0: none
-  /// @param ofTick how many to record between two calls of [#onTick]
-  public MessageTraces(Timeline timeline, int most, int ofTick) {
+  /// @param capacity the number of messages to remember; 0: none
+  /// @param perTick how many to record between two calls of [#onTick]
+  public MessageTraces(Timeline timeline, int capacity, int perTick) {
     this.timeline = timeline;
-    this.most = most;
-    this.ofTick = most == 0 ? 0 : ofTick;
+    this.most = capacity;
+    this.ofTick = capacity == 0 ? 0 : perTick;
     onTick();
   }
 
@@ -74,8 +74,8 @@ public final class MessageTraces {
   }
 
   private void keep(MessageTrace trace) {
-    String who = trace.clientId();
-    int names = trace.topic().length() + (who == null ? 0 : who.length());
+    String publisher = trace.clientId();
+    int names = trace.topic().length() + (publisher == null ? 0 : publisher.length());
     if (most == 0 || names > NAMES_CHARS_MAX) {
       return;
     }
@@ -91,14 +91,14 @@ public final class MessageTraces {
         watch.payloadBytesMax() == 0
             ? null
             : Arrays.copyOfRange(from, payloadStart, payloadStart + copied);
-    String who = trace.clientId();
+    String publisher = trace.clientId();
     watch
         .told()
         .accept(
             new TimelineEntry(
                 trace.micros(),
                 trace.loop(),
-                who == null ? "" : who,
+                publisher == null ? "" : publisher,
                 null,
                 "",
                 Direction.IN,
@@ -112,17 +112,17 @@ public final class MessageTraces {
                         trace.retain() ? " retain" : "",
                         trace.topic(),
                         trace.payloadBytes(),
-                        who == null ? " from the broker itself" : ""),
+                        publisher == null ? " from the broker itself" : ""),
                 payload));
   }
 
   /// Newest first.
-  public List<MessageTrace> newest(Predicate<MessageTrace> wanted, int limit) {
+  public List<MessageTrace> newest(Predicate<MessageTrace> filter, int limit) {
     List<MessageTrace> found = new ArrayList<>();
     for (var all = ring.descendingIterator(); all.hasNext() && found.size() < limit; ) {
-      MessageTrace one = all.next();
-      if (wanted.test(one)) {
-        found.add(one);
+      MessageTrace trace = all.next();
+      if (filter.test(trace)) {
+        found.add(trace);
       }
     }
     return found;

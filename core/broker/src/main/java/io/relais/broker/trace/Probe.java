@@ -100,12 +100,12 @@ public final class Probe {
       PacketDecoder.publish(version, sender, head, 0, head.length, view);
     }
     view.checkTopic();
-    int there = view.end() - view.payloadStart();
-    int payloadBytes = whole ? there : there + length - (end - at);
+    int availableBytes = view.end() - view.payloadStart();
+    int payloadBytes = whole ? availableBytes : availableBytes + length - (end - at);
     String topic = view.topicStart() == view.topicEnd() ? null : view.topic();
-    int copied = Math.min(payloadBytesMax, there);
+    int copied = Math.min(payloadBytesMax, availableBytes);
     byte[] payload =
-        payloadBytesMax == 0 || !whole && there == 0
+        payloadBytesMax == 0 || !whole && availableBytes == 0
             ? null
             : Arrays.copyOfRange(view.array(), view.payloadStart(), view.payloadStart() + copied);
     String text = PacketText.told(view, payloadBytes, Timeline.TEXT_CHARS_MAX);
@@ -121,11 +121,11 @@ public final class Probe {
     body++;
     int remaining = end - body;
     int head = 1 + PacketEncoder.variableSize(remaining);
-    byte[] made = new byte[head + remaining];
-    made[0] = array[at];
-    int after = PacketEncoder.writeVariable(made, 1, remaining);
-    System.arraycopy(array, body, made, after, remaining);
-    return made;
+    byte[] truncated = new byte[head + remaining];
+    truncated[0] = array[at];
+    int after = PacketEncoder.writeVariable(truncated, 1, remaining);
+    System.arraycopy(array, body, truncated, after, remaining);
+    return truncated;
   }
 
   private void tell(

@@ -30,8 +30,8 @@ public final class Timeline {
     private final int most;
     private int next;
 
-    Ring(int most) {
-      this.most = most;
+    Ring(int capacity) {
+      this.most = capacity;
     }
 
     void add(TimelineEntry entry) {
@@ -145,14 +145,14 @@ public final class Timeline {
   /// Records a refused message. There can be many, so they stay out of the ring of important
   /// packets.
   public TimelineEntry refusedMessage(
-      String clientId, @Nullable String username, String address, String topic, String why) {
+      String clientId, @Nullable String username, String address, String topic, String reason) {
     TimelineEntry entry =
         newNote(
             clientId,
             username,
             address,
             topic,
-            REFUSED + "PUBLISH to '" + shortened(topic) + "': " + why);
+            REFUSED + "PUBLISH to '" + shortened(topic) + "': " + reason);
     watched(entry);
     return entry;
   }
@@ -176,11 +176,11 @@ public final class Timeline {
   }
 
   /// In no particular order.
-  public List<TimelineEntry> entries(Predicate<TimelineEntry> wanted) {
+  public List<TimelineEntry> entries(Predicate<TimelineEntry> filter) {
     List<TimelineEntry> found = new ArrayList<>();
     for (Ring ring : List.of(control, watched)) {
       for (TimelineEntry entry : ring.entries) {
-        if (wanted.test(entry)) {
+        if (filter.test(entry)) {
           found.add(entry);
         }
       }

@@ -26,7 +26,8 @@ public record Watch(
         || address != null && address.contains(from);
   }
 
-  public static Watch client(String clientId, int payloadBytesMax, Consumer<TimelineEntry> told) {
-    return new Watch(clientId, null, null, null, payloadBytesMax, told);
+  public static Watch client(
+      String clientId, int payloadBytesMax, Consumer<TimelineEntry> listener) {
+    return new Watch(clientId, null, null, null, payloadBytesMax, listener);
   }
 }

@@ -22,7 +22,7 @@ public final class Watches {
   }
 
   public synchronized void remove(Watch watch) {
-    now = Arrays.stream(now).filter(one -> !one.equals(watch)).toArray(Watch[]::new);
+    now = Arrays.stream(now).filter(other -> !other.equals(watch)).toArray(Watch[]::new);
   }
 
   public boolean isEmpty() {

@@ -56,14 +56,14 @@ class FilterPatternTest {
   void a_pattern_overlaps_a_filter_if_both_take_in_some_topic() {
     for (String rule : FILTERS) {
       for (String filter : FILTERS) {
-        boolean some = false;
+        boolean anyMatch = false;
         for (String topic : TOPICS) {
-          some |= Topics.matches(filter, topic) && Topics.matches(rule, topic);
+          anyMatch |= Topics.matches(filter, topic) && Topics.matches(rule, topic);
         }
 
         assertThat(pattern(rule).overlaps(filter))
             .as("%s overlaps %s", rule, filter)
-            .isEqualTo(some);
+            .isEqualTo(anyMatch);
       }
     }
   }
@@ -106,10 +106,10 @@ class FilterPatternTest {
   }
 
   /// All filters or topics of up to so many of these levels.
-  private static List<String> all(List<String> levels, int most) {
-    List<String> made = new ArrayList<>();
+  private static List<String> all(List<String> levels, int maxLevels) {
+    List<String> result = new ArrayList<>();
     List<String> longest = List.of("");
-    for (int i = 0; i < most; i++) {
+    for (int i = 0; i < maxLevels; i++) {
       List<String> longer = new ArrayList<>();
       for (String start : longest) {
         for (String level : levels) {
@@ -119,9 +119,9 @@ class FilterPatternTest {
           }
         }
       }
-      made.addAll(longer);
+      result.addAll(longer);
       longest = longer;
     }
-    return made;
+    return result;
   }
 }

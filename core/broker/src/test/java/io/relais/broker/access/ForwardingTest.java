@@ -44,9 +44,9 @@ class ForwardingTest {
     "'', true",
     ", true"
   })
-  void so_is_the_name_of_another_machine(@Nullable String host, boolean isSign) {
+  void so_is_the_name_of_another_machine(@Nullable String host, boolean isForwarded) {
     assertThat(Forwarding.isShown(true, List.of("Host", "Origin", "Upgrade"), host))
-        .isEqualTo(isSign);
+        .isEqualTo(isForwarded);
   }
 
   @ParameterizedTest
@@ -73,7 +73,7 @@ class ForwardingTest {
       String name, String value, @Nullable String expected) {
     assertThat(
             Forwarding.client(
-                asked -> asked.equals(name) ? List.of(value) : List.of(),
+                headerName -> headerName.equals(name) ? List.of(value) : List.of(),
                 InetAddress::isSiteLocalAddress))
         .isEqualTo(expected == null ? null : InetAddress.ofLiteral(expected));
   }

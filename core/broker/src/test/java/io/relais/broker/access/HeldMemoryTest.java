@@ -71,13 +71,13 @@ class HeldMemoryTest {
 
   @Test
   void what_is_held_no_more_can_be_held_by_others() {
-    HeldMemory.Holder one = holder("one");
-    memory.hold(one, 50);
-    memory.hold(one, 20);
+    HeldMemory.Holder holder = holder("one");
+    memory.hold(holder, 50);
+    memory.hold(holder, 20);
     assertThat(memory.bytes()).isEqualTo(20);
 
-    memory.hold(one, 0);
-    memory.release(one);
+    memory.hold(holder, 0);
+    memory.release(holder);
 
     assertThat(memory.bytes()).isZero();
   }

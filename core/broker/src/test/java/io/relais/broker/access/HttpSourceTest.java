@@ -153,8 +153,8 @@ class HttpSourceTest {
   @Test
   void a_service_that_is_slow_or_down_refuses() throws Exception {
     slow = true;
-    try (HttpSource hasty = source(Duration.ofMillis(100))) {
-      assertThat(Tokens.ask(hasty, "ann", "x").toString())
+    try (HttpSource shortTimeoutSource = source(Duration.ofMillis(100))) {
+      assertThat(Tokens.ask(shortTimeoutSource, "ann", "x").toString())
           .contains("SERVER_UNAVAILABLE")
           .contains("within 100 ms");
     }

@@ -51,7 +51,7 @@ class JwkSetTest {
   }
 
   private static JwtSource source(JwkSet keys) {
-    return new JwtSource(keys, Tokens.checks(how -> how), InstantSource.fixed(Tokens.NOW));
+    return new JwtSource(keys, Tokens.checks(builder -> builder), InstantSource.fixed(Tokens.NOW));
   }
 
   private static String set(JWK... keys) {
@@ -79,13 +79,13 @@ class JwkSetTest {
             ec(ec, "two"),
             new OctetKeyPair.Builder(Curve.Ed25519, x).keyID("three").build());
     try (JwtSource source = source(HOUR, HOUR)) {
-      String one = Tokens.signed(JWSAlgorithm.RS256, rsa.getPrivate(), "one");
-      String two = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), "two");
-      String three = Tokens.signed(JWSAlgorithm.EdDSA, edwards.getPrivate(), "three");
+      String rsaToken = Tokens.signed(JWSAlgorithm.RS256, rsa.getPrivate(), "one");
+      String ecToken = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), "two");
+      String edwardsToken = Tokens.signed(JWSAlgorithm.EdDSA, edwards.getPrivate(), "three");
       String unnamed = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), null);
       String misnamed = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), "one");
 
-      for (String token : List.of(one, two, three, unnamed)) {
+      for (String token : List.of(rsaToken, ecToken, edwardsToken, unnamed)) {
         assertThat(Tokens.ask(source, null, token)).isInstanceOf(Answer.Accept.class);
       }
       assertThat(Tokens.refusal(source, misnamed)).contains("no key matches");
@@ -138,14 +138,14 @@ class JwkSetTest {
       assertThat(Tokens.ask(eager, null, fresh)).isInstanceOf(Answer.Accept.class);
       assertThat(Tokens.refusal(eager, old)).contains("no key matches");
     }
-    int until = issuer.requests().size();
-    try (JwtSource patient = source(HOUR, HOUR)) {
+    int requestsBefore = issuer.requests().size();
+    try (JwtSource throttled = source(HOUR, HOUR)) {
       for (int i = 0; i < 5; i++) {
-        assertThat(Tokens.refusal(patient, old)).contains("no key matches");
+        assertThat(Tokens.refusal(throttled, old)).contains("no key matches");
       }
     }
 
-    assertThat(issuer.requests().size() - until).isEqualTo(1);
+    assertThat(issuer.requests().size() - requestsBefore).isEqualTo(1);
   }
 
   @Test

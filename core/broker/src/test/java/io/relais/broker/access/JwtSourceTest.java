@@ -39,16 +39,16 @@ class JwtSourceTest {
     open.forEach(JwtSource::close);
   }
 
-  private JwtSource secret(UnaryOperator<ChecksBuilder> how) throws IOException {
+  private JwtSource secret(UnaryOperator<ChecksBuilder> configure) throws IOException {
     Path file = Files.write(folder.resolve("secret"), SECRET);
-    JwtSource source = JwtSource.withSecret(file, Tokens.checks(how), CLOCK);
+    JwtSource source = JwtSource.withSecret(file, Tokens.checks(configure), CLOCK);
     open.add(source);
     return source;
   }
 
   private JwtSource publicKey(KeyPair pair) throws IOException {
     Path file = Files.writeString(folder.resolve("key.pem"), Tokens.pem(pair.getPublic()));
-    JwtSource source = JwtSource.withPublicKey(file, Tokens.checks(how -> how), CLOCK);
+    JwtSource source = JwtSource.withPublicKey(file, Tokens.checks(builder -> builder), CLOCK);
     open.add(source);
     return source;
   }
@@ -112,7 +112,7 @@ class JwtSourceTest {
 
   @Test
   void a_secret_accepts_each_hmac_and_no_other_secret() throws Exception {
-    JwtSource source = secret(how -> how);
+    JwtSource source = secret(builder -> builder);
     byte[] other = SECRET.clone();
     other[0]++;
 
@@ -154,7 +154,7 @@ class JwtSourceTest {
 
   @Test
   void a_token_holds_from_nbf_to_exp_with_half_a_minute_of_leeway() throws Exception {
-    JwtSource source = secret(how -> how);
+    JwtSource source = secret(builder -> builder);
 
     assertThat(Tokens.refusal(source, token(Tokens.claims().expirationTime(Tokens.at(-30)))))
         .contains("expired");
@@ -170,14 +170,14 @@ class JwtSourceTest {
   void a_token_without_an_end_needs_leave() throws Exception {
     String eternal = token(new JWTClaimsSet.Builder().subject("ann"));
 
-    assertThat(Tokens.refusal(secret(how -> how), eternal)).contains("never expires");
+    assertThat(Tokens.refusal(secret(builder -> builder), eternal)).contains("never expires");
     assertThat(Tokens.ask(secret(ChecksBuilder::eternal), null, eternal))
         .isEqualTo(new Answer.Accept("ann"));
   }
 
   @Test
   void issuer_and_audience_are_checked_where_they_are_configured() throws Exception {
-    JwtSource source = secret(how -> how.from("https://issuer").meantFor("mqtt"));
+    JwtSource source = secret(builder -> builder.from("https://issuer").meantFor("mqtt"));
     JWTClaimsSet.Builder right =
         Tokens.claims().issuer("https://issuer").audience(List.of("web", "mqtt"));
 
@@ -192,7 +192,7 @@ class JwtSourceTest {
 
   @Test
   void what_cannot_be_a_name_is_refused() throws Exception {
-    JwtSource source = secret(how -> how);
+    JwtSource source = secret(builder -> builder);
 
     assertThat(Tokens.refusal(source, token(Tokens.claims().subject("")))).contains("claim sub");
     assertThat(Tokens.refusal(source, token(Tokens.claims().subject(null)))).contains("claim sub");
@@ -200,7 +200,7 @@ class JwtSourceTest {
 
   @Test
   void what_is_no_token_is_left_to_others() throws Exception {
-    JwtSource source = secret(how -> how);
+    JwtSource source = secret(builder -> builder);
 
     for (String password :
         new String[] {"", "word", "a.b", "a.b.c", "my.pass.word", "a.b.c.d.e", "....", "eyJ.a.b"}) {
@@ -219,7 +219,7 @@ class JwtSourceTest {
 
   @Test
   void a_token_that_is_too_long_is_refused() throws Exception {
-    JwtSource source = secret(how -> how);
+    JwtSource source = secret(builder -> builder);
     String large = token(Tokens.claims().claim("x", "x".repeat(JwtSource.TOKEN_BYTES_MAX)));
 
     assertThat(Tokens.refusal(source, large)).contains("16384 bytes");
@@ -237,9 +237,9 @@ class JwtSourceTest {
         "e30x.e30.x"
       })
   void what_only_looks_like_a_token_is_refused_and_not_quoted(String broken) throws Exception {
-    String why = Tokens.refusal(secret(how -> how), broken);
+    String reason = Tokens.refusal(secret(builder -> builder), broken);
 
-    assertThat(why).startsWith("the token").doesNotContain("eyJ").doesNotContain("e30");
+    assertThat(reason).startsWith("the token").doesNotContain("eyJ").doesNotContain("e30");
   }
 
   @Test
@@ -247,7 +247,9 @@ class JwtSourceTest {
     String right = token(Tokens.claims());
     String header = Base64URL.encode("{\"alg\":\"HS256\",\"crit\":[\"x\"],\"x\":1}").toString();
 
-    assertThat(Tokens.refusal(secret(how -> how), header + right.substring(right.indexOf('.'))))
+    assertThat(
+            Tokens.refusal(
+                secret(builder -> builder), header + right.substring(right.indexOf('.'))))
         .contains("crit");
   }
 
@@ -260,7 +262,7 @@ class JwtSourceTest {
                     "acl",
                     Map.of("pub", List.of("a/#"), "sub", List.of("b/+"), "all", List.of("c/%u"))));
 
-    Answer.Accept accept = (Answer.Accept) Tokens.ask(secret(how -> how), null, token);
+    Answer.Accept accept = (Answer.Accept) Tokens.ask(secret(builder -> builder), null, token);
 
     Client client = Tokens.client().with(accept.username(), accept.grant());
     Policy policy = new LivePolicy(Policy.OPEN).forClient(client);
@@ -279,7 +281,7 @@ class JwtSourceTest {
   void an_empty_acl_claim_allows_nothing() throws Exception {
     String token = token(Tokens.claims().claim("acl", Map.of()));
 
-    Answer.Accept accept = (Answer.Accept) Tokens.ask(secret(how -> how), null, token);
+    Answer.Accept accept = (Answer.Accept) Tokens.ask(secret(builder -> builder), null, token);
 
     Client client = Tokens.client().with(accept.username(), accept.grant());
     Policy policy = new LivePolicy(Policy.OPEN).forClient(client);
@@ -290,7 +292,7 @@ class JwtSourceTest {
 
   @Test
   void an_acl_claim_of_another_shape_refuses_its_token() throws Exception {
-    JwtSource source = secret(how -> how);
+    JwtSource source = secret(builder -> builder);
 
     for (Object acl :
         List.of(
@@ -309,7 +311,7 @@ class JwtSourceTest {
   @Test
   void the_groups_claim_is_a_list_or_one_name_and_any_other_shape_refuses_its_token()
       throws Exception {
-    JwtSource source = secret(how -> how);
+    JwtSource source = secret(builder -> builder);
 
     for (Object groups :
         List.of(
@@ -331,7 +333,7 @@ class JwtSourceTest {
 
   @Test
   void a_token_that_names_client_ids_is_taken_under_those_only() throws Exception {
-    JwtSource source = secret(how -> how.boundBy("cid")); // and the client is called c
+    JwtSource source = secret(builder -> builder.boundBy("cid")); // and the client is called c
 
     for (Object named : List.of("c", "c*", List.of("b", "c"))) {
       assertThat(Tokens.ask(source, null, token(Tokens.claims().claim("cid", named))))

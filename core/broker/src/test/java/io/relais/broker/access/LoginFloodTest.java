@@ -64,9 +64,9 @@ class LoginFloodTest {
     byte[] password = new byte[65_535];
     var answers = new ArrayList<Answer>();
 
-    int came = 0;
-    while (answers.isEmpty() && came < 12_000) {
-      came++;
+    int attempts = 0;
+    while (answers.isEmpty() && attempts < 12_000) {
+      attempts++;
       chain.authenticate(Tokens.clientAt("192.0.2.1"), "n".repeat(65_535), password, answers::add);
     }
 
@@ -75,10 +75,10 @@ class LoginFloodTest {
     chain.authenticate(Tokens.clientAt("192.0.2.2"), "ann", password, answers::add);
     assertThat(answers).hasSize(1);
 
-    slow.asked.forEach(one -> one.accept(Answer.LEFT));
+    slow.asked.forEach(reply -> reply.accept(Answer.LEFT));
     answers.clear();
     slow.asked.clear();
-    for (int i = 1; i < came; i++) {
+    for (int i = 1; i < attempts; i++) {
       chain.authenticate(Tokens.clientAt("192.0.2.1"), "n".repeat(65_535), password, answers::add);
     }
     assertThat(answers).isEmpty(); // all of it was given back
@@ -91,7 +91,7 @@ class LoginFloodTest {
   @Test
   void what_is_sent_in_an_exchange_is_bounded_alike_until_the_client_is_connected() {
     var held = new ArrayList<AuthenticationSource.Step>();
-    var asked = new ArrayList<byte[]>();
+    var received = new ArrayList<byte[]>();
     AuthenticationSource source =
         new AuthenticationSource() {
           @Override
@@ -107,7 +107,7 @@ class LoginFloodTest {
 
           @Override
           public Exchange begin(String method, Client client) {
-            return (data, next) -> asked.add(data);
+            return (data, next) -> received.add(data);
           }
         };
     var chain = new Authentication(List.of(source));
@@ -116,19 +116,19 @@ class LoginFloodTest {
     for (int i = 0; i < 1_000; i++) {
       requireNonNull(chain.begin("m", Tokens.client())).step(data, held::add);
     }
-    int waiting = asked.size();
+    int waiting = received.size();
     requireNonNull(chain.beginAgain("m", Tokens.client())).step(data, held::add);
 
     assertThat(waiting * 65_535L).isLessThan(Authentication.WAITING_BYTES_MAX / 2);
     assertThat(held).hasSize(1_000 - waiting);
-    assertThat(asked).hasSize(waiting + 1);
+    assertThat(received).hasSize(waiting + 1);
   }
 
   @Test
   void long_passwords_and_clients_that_left_cost_no_hash() throws Exception {
     var chain = new Authentication(List.of(new BuiltInUsers(null, state.users(), passwords)));
     var left = new CompletableFuture<Answer>();
-    Reply nobody =
+    Reply disconnected =
         new Reply() {
           @Override
           public void accept(Answer answer) {
@@ -142,7 +142,7 @@ class LoginFloodTest {
         };
 
     Answer tooLong = ask(chain, "ann", "x".repeat(Passwords.LENGTH_MAX + 1));
-    chain.authenticate(Tokens.client(), "ann", "secret".getBytes(UTF_8), nobody);
+    chain.authenticate(Tokens.client(), "ann", "secret".getBytes(UTF_8), disconnected);
 
     assertThat(reason(tooLong)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     assertThat(left.get(20, TimeUnit.SECONDS)).isEqualTo(Answer.LEFT);
@@ -197,14 +197,14 @@ class LoginFloodTest {
         new Authentication(List.of(new BuiltInUsers(null, state.users(), passwords, true), next));
 
     Answer known = ask(chain, "ann", "wrong");
-    long ofKnown = passwords.checks();
+    long knownUserChecks = passwords.checks();
     Answer unknown = ask(chain, "bob", "wrong");
-    long ofUnknown = passwords.checks() - ofKnown;
+    long unknownUserChecks = passwords.checks() - knownUserChecks;
     Answer elsewhere = ask(chain, "tom", "right");
 
     assertThat(reason(unknown)).isEqualTo(reason(known));
-    assertThat(ofKnown).isEqualTo(1);
-    assertThat(ofUnknown).isEqualTo(1);
+    assertThat(knownUserChecks).isEqualTo(1);
+    assertThat(unknownUserChecks).isEqualTo(1);
     assertThat(elsewhere).isEqualTo(new Answer.Accept("tom"));
     assertThat(passwords.checks()).isEqualTo(2); // who gets in does not wait for a hash
   }

@@ -13,8 +13,8 @@ class PasswordAttemptLimiterTest {
 
   private final PasswordAttemptLimiter guesses = new PasswordAttemptLimiter();
 
-  private Verdict begin(long who, long password, long nowMillis) {
-    return guesses.begin(who, HERE, password, MOST, nowMillis);
+  private Verdict begin(long user, long password, long nowMillis) {
+    return guesses.begin(user, HERE, password, MOST, nowMillis);
   }
 
   @Test

@@ -44,8 +44,8 @@ class QuickLoginsTest {
         password.getBytes(UTF_8),
         new Reply() {
           @Override
-          public void accept(Answer said) {
-            answer.complete(said);
+          public void accept(Answer response) {
+            answer.complete(response);
           }
 
           @Override

@@ -113,24 +113,24 @@ class RulesTest {
 
   @Test
   void the_brokers_own_topics_are_read_from_this_machine_or_by_a_rule() throws Exception {
-    Client away = at("192.0.2.7");
+    Client remoteClient = at("192.0.2.7");
     Rule rule = Rule.of(Effect.ALLOW, Action.SUBSCRIBE, "$SYS/#");
 
     assertThat(subscribe(ALICE, "$SYS/#")).isEqualTo(Verdict.ALLOW);
-    assertThat(subscribe(away, "$SYS/#")).isEqualTo(Verdict.DENY);
-    assertThat(subscribe(away, "$SYS/broker/uptime", rule)).isEqualTo(Verdict.ALLOW);
+    assertThat(subscribe(remoteClient, "$SYS/#")).isEqualTo(Verdict.DENY);
+    assertThat(subscribe(remoteClient, "$SYS/broker/uptime", rule)).isEqualTo(Verdict.ALLOW);
     assertThat(subscribe(ALICE, "$events/client/+")).isEqualTo(Verdict.ALLOW);
-    assertThat(subscribe(away, "$events/client/+")).isEqualTo(Verdict.DENY);
-    assertThat(subscribe(away, "a/#")).isEqualTo(Verdict.ALLOW);
+    assertThat(subscribe(remoteClient, "$events/client/+")).isEqualTo(Verdict.DENY);
+    assertThat(subscribe(remoteClient, "a/#")).isEqualTo(Verdict.ALLOW);
   }
 
   @Test
   void rules_about_connecting_say_who_may_use_which_client_id() {
-    Rules own = new Rules(List.of(connecting(Effect.ALLOW, "%u"), connecting(Effect.DENY, null)));
+    Rules rules = new Rules(List.of(connecting(Effect.ALLOW, "%u"), connecting(Effect.DENY, null)));
 
-    assertThat(own.onConnect(client("alice", "alice"))).isEqualTo(new Rules.Decision(true, 0));
-    assertThat(own.onConnect(client("alice", "bob"))).isEqualTo(new Rules.Decision(false, 1));
-    assertThat(own.onConnect(client("alice", null))).isEqualTo(new Rules.Decision(false, 1));
+    assertThat(rules.onConnect(client("alice", "alice"))).isEqualTo(new Rules.Decision(true, 0));
+    assertThat(rules.onConnect(client("alice", "bob"))).isEqualTo(new Rules.Decision(false, 1));
+    assertThat(rules.onConnect(client("alice", null))).isEqualTo(new Rules.Decision(false, 1));
     assertThat(new Rules(List.of(connecting(Effect.ALLOW, "%u"))).onConnect(client("a", "b")))
         .isEqualTo(new Rules.Decision(false, -1));
   }

@@ -71,7 +71,7 @@ class ScramExchangeTest {
     return switch (step(exchange, message.getBytes(UTF_8))) {
       case Step.Continue(byte[] data) -> new String(data, UTF_8);
       case Step.Accept(String name, Grant _, byte[] data) -> name + " " + new String(data, UTF_8);
-      case Step.Refuse(ReasonCode reason, String why) -> reason + ": " + why;
+      case Step.Refuse(ReasonCode reason, String explanation) -> reason + ": " + explanation;
     };
   }
 

@@ -133,17 +133,17 @@ final class Tokens {
     return ask(source, "any", password) instanceof Answer.Refuse refuse ? refuse.why() : null;
   }
 
-  static JwtSource.Checks checks(UnaryOperator<ChecksBuilder> how) {
-    ChecksBuilder asked = how.apply(new ChecksBuilder(false, null, null, null, true));
+  static JwtSource.Checks checks(UnaryOperator<ChecksBuilder> configure) {
+    ChecksBuilder configured = configure.apply(new ChecksBuilder(false, null, null, null, true));
     return new JwtSource.Checks(
-        asked.inUsername(),
-        asked.issuer(),
-        asked.audience(),
+        configured.inUsername(),
+        configured.issuer(),
+        configured.audience(),
         "sub",
         "acl",
         "groups",
-        asked.clientIdClaim(),
-        asked.expiry());
+        configured.clientIdClaim(),
+        configured.expiry());
   }
 
   record ChecksBuilder(
@@ -156,12 +156,12 @@ final class Tokens {
       return new ChecksBuilder(true, issuer, audience, clientIdClaim, expiry);
     }
 
-    ChecksBuilder from(String wanted) {
-      return new ChecksBuilder(inUsername, wanted, audience, clientIdClaim, expiry);
+    ChecksBuilder from(String expectedIssuer) {
+      return new ChecksBuilder(inUsername, expectedIssuer, audience, clientIdClaim, expiry);
     }
 
-    ChecksBuilder meantFor(String wanted) {
-      return new ChecksBuilder(inUsername, issuer, wanted, clientIdClaim, expiry);
+    ChecksBuilder meantFor(String expectedAudience) {
+      return new ChecksBuilder(inUsername, issuer, expectedAudience, clientIdClaim, expiry);
     }
 
     ChecksBuilder eternal() {

@@ -10,21 +10,21 @@ import org.junit.jupiter.api.Test;
 class WorkersTest {
   @Test
   void addresses_take_turns_however_many_tasks_each_has() throws Exception {
-    var begun = new CountDownLatch(1);
+    var started = new CountDownLatch(1);
     var proceed = new CountDownLatch(1);
     var order = new LinkedBlockingQueue<String>();
     try (var workers = new Workers("test-", 1)) {
       workers.execute(
           "busy",
           () -> {
-            begun.countDown();
+            started.countDown();
             try {
               proceed.await();
             } catch (InterruptedException _) {
               Thread.currentThread().interrupt();
             }
           });
-      begun.await();
+      started.await();
       for (String task : new String[] {"busy 1", "busy 2", "busy 3", "other 1", "third 1"}) {
         workers.execute(task.substring(0, task.indexOf(' ')), () -> order.add(task));
       }

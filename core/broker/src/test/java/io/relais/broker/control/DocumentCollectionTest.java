@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 class DocumentCollectionTest {
   @Test
   void the_oldest_go_that_are_beyond_the_number_or_the_bytes_and_the_newest_stays() {
-    var texts = new TreeMap<String, String>();
+    var documents = new TreeMap<String, String>();
     for (String id : new String[] {"1", "2", "3", "4"}) {
-      texts.put(id, "x".repeat(1_000));
+      documents.put(id, "x".repeat(1_000));
     }
 
-    assertThat(DocumentCollection.oldest(texts, 4, 1 << 20)).isEmpty();
-    assertThat(DocumentCollection.oldest(texts, 3, 1 << 20)).containsExactly("1");
-    assertThat(DocumentCollection.oldest(texts, 4, 2_500)).containsExactly("1", "2");
-    assertThat(DocumentCollection.oldest(texts, 4, 10)).containsExactly("1", "2", "3");
+    assertThat(DocumentCollection.oldest(documents, 4, 1 << 20)).isEmpty();
+    assertThat(DocumentCollection.oldest(documents, 3, 1 << 20)).containsExactly("1");
+    assertThat(DocumentCollection.oldest(documents, 4, 2_500)).containsExactly("1", "2");
+    assertThat(DocumentCollection.oldest(documents, 4, 10)).containsExactly("1", "2", "3");
   }
 }

@@ -15,8 +15,8 @@ class DropsTest {
 
   @Test
   void of_each_second_some_of_each_reason_are_kept() {
-    List<Drop> told = new ArrayList<>();
-    drops.tell(told::add);
+    List<Drop> reported = new ArrayList<>();
+    drops.tell(reported::add);
 
     for (int i = 0; i < 1_000; i++) {
       note(Counter.DROPPED_QUEUE_FULL, 5_000, "full/" + i);
@@ -30,7 +30,7 @@ class DropsTest {
     assertThat(recent.get(1).reason()).isEqualTo(Counter.DROPPED_EXPIRED);
     assertThat(recent.getLast())
         .isEqualTo(new Drop(1, 5_000, Counter.DROPPED_QUEUE_FULL, "full/0", "c", null, 1, 7));
-    assertThat(told).hasSameSizeAs(recent);
+    assertThat(reported).hasSameSizeAs(recent);
   }
 
   @Test
@@ -53,10 +53,10 @@ class DropsTest {
 
     drops.note(Counter.DROPPED_EXPIRED, 0, longName, longName, longName, 1, 7);
 
-    Drop kept = drops.recent().getFirst();
-    assertThat(kept.topic()).hasSizeLessThan(300);
-    assertThat(kept.clientId()).hasSizeLessThan(300);
-    assertThat(kept.publisher()).hasSizeLessThan(300);
-    assertThat(kept.isOf(longName)).isTrue();
+    Drop recorded = drops.recent().getFirst();
+    assertThat(recorded.topic()).hasSizeLessThan(300);
+    assertThat(recorded.clientId()).hasSizeLessThan(300);
+    assertThat(recorded.publisher()).hasSizeLessThan(300);
+    assertThat(recorded.isOf(longName)).isTrue();
   }
 }

@@ -37,13 +37,13 @@ class LeaseTest {
     public void close() {}
 
     @Override
-    public void flush(Runnable then) {
-      then.run();
+    public void flush(Runnable onDone) {
+      onDone.run();
     }
 
     @Override
-    public void release(String clientId, Runnable then) {
-      then.run();
+    public void release(String clientId, Runnable onDone) {
+      onDone.run();
     }
 
     void carryTo(Node other) {

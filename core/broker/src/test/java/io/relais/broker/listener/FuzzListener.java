@@ -104,9 +104,9 @@ final class FuzzListener {
     }
     Peer peer = channel.attr(Peer.KEY).get();
     channel.finishAndReleaseAll();
-    long kept = buffers.metric().usedHeapMemory() + buffers.metric().usedDirectMemory();
-    if (kept != 0) {
-      throw new AssertionError("Buffers of " + kept + " bytes were not released");
+    long leakedBytes = buffers.metric().usedHeapMemory() + buffers.metric().usedDirectMemory();
+    if (leakedBytes != 0) {
+      throw new AssertionError("Buffers of " + leakedBytes + " bytes were not released");
     }
     String client = peer == null ? "" : peer.address() + " " + peer.secure();
     return new Outcome(client, mqtt.toString(), answer.toString());

@@ -15,11 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ListenerSettingsTest {
   private static final Options TCP = Options.of(Transport.TCP);
 
-  private static void refused(Options options, String why) {
+  private static void refused(Options options, String expectedMessage) {
     assertThatThrownBy(options::settings)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("listener trial: ")
-        .hasMessageContaining(why);
+        .hasMessageContaining(expectedMessage);
   }
 
   @Test
@@ -68,8 +68,8 @@ class ListenerSettingsTest {
     "::1:1883, write an IPv6 address in brackets",
     "127.0.0.1:65536, port 65536 is not between 0 and 65535"
   })
-  void bind_addresses_that_are_none_are_named(String text, String why) {
-    refused(TCP.withBind(text), why);
+  void bind_addresses_that_are_none_are_named(String text, String expectedMessage) {
+    refused(TCP.withBind(text), expectedMessage);
   }
 
   @Test

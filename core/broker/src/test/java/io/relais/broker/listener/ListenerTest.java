@@ -39,15 +39,15 @@ class ListenerTest {
       try (Wire client = trial.connect()) {
         String echo = client.send("hello").readText(5);
 
-        Begun begun = trial.begun();
+        Begun started = trial.begun();
         assertThat(echo).isEqualTo("hello");
-        assertThat(begun.active()).isTrue();
-        assertThat(begun.hasDeadline()).isFalse();
-        assertThat(begun.pipeline())
+        assertThat(started.active()).isTrue();
+        assertThat(started.hasDeadline()).isFalse();
+        assertThat(started.pipeline())
             .filteredOn(name -> !name.equals("Beginning")) // removes itself right after
             .containsExactly("Echo");
-        assertThat(begun.peer().address()).isEqualTo(client.socket().getLocalSocketAddress());
-        assertThat(begun.peer().secure()).isFalse();
+        assertThat(started.peer().address()).isEqualTo(client.socket().getLocalSocketAddress());
+        assertThat(started.peer().secure()).isFalse();
         assertThat(trial.listener().connections()).isEqualTo(1);
       }
       await().atMost(10, SECONDS).until(() -> trial.listener().connections() == 0);

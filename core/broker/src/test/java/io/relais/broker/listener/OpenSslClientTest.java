@@ -50,9 +50,9 @@ class OpenSslClientTest {
     "-groups X448:P-256, 'New, TLSv1.3'",
     "-servername ::1 -alpn mqtt, 'New, TLSv1.3'"
   })
-  void a_client_with_unusual_wishes_is_served(String options, String sign) throws IOException {
+  void a_client_with_unusual_wishes_is_served(String options, String expected) throws IOException {
     try (Trial trial = serve("RSA", ClientCertificate.NONE)) {
-      assertThat(talk(trial, options)).contains(sign, ECHO);
+      assertThat(talk(trial, options)).contains(expected, ECHO);
     }
   }
 
@@ -93,20 +93,20 @@ class OpenSslClientTest {
 
   @ParameterizedTest
   @CsvSource({"-tls1_3, 'Reused,'", "-tls1_2, 'New,'", "-tls1_2 -no_ticket, 'New,'"})
-  void another_node_resumes_only_sessions_of_tls_13(String version, String there)
+  void another_node_resumes_only_sessions_of_tls_13(String version, String expectedOnOther)
       throws IOException {
-    try (Trial one = serve("EC", ClientCertificate.NONE);
+    try (Trial first = serve("EC", ClientCertificate.NONE);
         Trial other = serve("EC", ClientCertificate.NONE)) {
-      talk(one, version + " -sess_out session");
+      talk(first, version + " -sess_out session");
 
-      assertThat(talk(one, version + " -sess_in session")).contains("Reused,", ECHO);
-      assertThat(talk(other, version + " -sess_in session")).contains(there, ECHO);
+      assertThat(talk(first, version + " -sess_in session")).contains("Reused,", ECHO);
+      assertThat(talk(other, version + " -sess_in session")).contains(expectedOnOther, ECHO);
     }
   }
 
   @ParameterizedTest
   @CsvSource({"-1, 'Reused,'", "2, 'Reused,'", "4, 'New,'"})
-  void the_key_of_a_ticket_is_dropped_after_days(int days, String sign) throws IOException {
+  void the_key_of_a_ticket_is_dropped_after_days(int days, String expected) throws IOException {
     try (Trial trial = serve("EC", ClientCertificate.NONE)) {
       var identity = (TlsIdentity) Objects.requireNonNull(trial.listener().tls());
       identity.close(); // it would go back to the real time
@@ -115,7 +115,7 @@ class OpenSslClientTest {
 
       identity.rotateTicketKeys(Instant.EPOCH.plus(Duration.ofDays(days)));
 
-      assertThat(talk(trial, "-sess_in session")).contains(sign, ECHO);
+      assertThat(talk(trial, "-sess_in session")).contains(expected, ECHO);
     }
   }
 
@@ -149,14 +149,14 @@ class OpenSslClientTest {
     }
   }
 
-  private static Trial serve(String kind, ClientCertificate asked, String... ciphers)
+  private static Trial serve(String kind, ClientCertificate clientCertificate, String... ciphers)
       throws IOException {
     var settings =
         new TlsSettings(
             folder.resolve(kind),
             folder.resolve(kind + ".key"),
             folder.resolve("ca"),
-            asked,
+            clientCertificate,
             List.of(),
             CertificateName.NONE,
             List.of(),
@@ -183,14 +183,14 @@ class OpenSslClientTest {
     try (var input = new PrintWriter(client.getOutputStream(), true, ISO_8859_1);
         BufferedReader output = client.inputReader(ISO_8859_1)) {
       input.println(ECHO);
-      var said = new StringBuilder();
+      var printed = new StringBuilder();
       for (String line; (line = output.readLine()) != null; ) {
-        said.append(line).append('\n');
+        printed.append(line).append('\n');
         if (line.contains(ECHO)) {
           client.getOutputStream().close();
         }
       }
-      return said.toString();
+      return printed.toString();
     }
   }
 }

@@ -25,10 +25,10 @@ class PemFuzzTest implements FuzzTarget {
   @Override
   public List<byte[]> seeds() throws Exception {
     List<String> seeds = new ArrayList<>();
-    for (CertificateAuthority.Issued one : issued) {
-      String certificate = CertificateAuthority.pem(one.certificate());
-      String key = CertificateAuthority.pem(one.pair().getPrivate());
-      String oldKey = PemTest.traditionalPem(one.pair().getPrivate());
+    for (CertificateAuthority.Issued credential : issued) {
+      String certificate = CertificateAuthority.pem(credential.certificate());
+      String key = CertificateAuthority.pem(credential.pair().getPrivate());
+      String oldKey = PemTest.traditionalPem(credential.pair().getPrivate());
       seeds.addAll(List.of(certificate + key, opened(certificate), opened(key), opened(oldKey)));
       seeds.add(opened(certificate).split("=", 3)[2]); // DER
       seeds.add(opened(key).split("=", 3)[2]);
@@ -55,9 +55,10 @@ class PemFuzzTest implements FuzzTarget {
         () ->
             Identity.of(
                 file, new TlsFile(FILE, closed("=RSA PRIVATE KEY=a".getBytes(ISO_8859_1))), null));
-    for (CertificateAuthority.Issued one : issued) {
+    for (CertificateAuthority.Issued credential : issued) {
       var certificate =
-          new TlsFile(FILE, CertificateAuthority.pem(one.certificate()).getBytes(ISO_8859_1));
+          new TlsFile(
+              FILE, CertificateAuthority.pem(credential.certificate()).getBytes(ISO_8859_1));
       read(() -> Identity.of(certificate, file, null));
     }
   }

@@ -212,10 +212,10 @@ class ProxyProtocolTest {
 
   @Test
   void the_header_stands_in_front_of_tls() throws IOException {
-    CertificateAuthority authority = new CertificateAuthority("Tests");
+    CertificateAuthority ca = new CertificateAuthority("Tests");
     Path certificate = directory.resolve("server.pem");
     Path key = directory.resolve("server.key");
-    authority.issue("localhost", "EC").write(certificate, key);
+    ca.issue("localhost", "EC").write(certificate, key);
     TlsSettings tls =
         new TlsSettings(
             certificate,
@@ -231,7 +231,7 @@ class ProxyProtocolTest {
       try (Trial trial =
               new Trial(Options.of(Transport.TLS).withTls(tls).withProxies(true, "127.0.0.1"));
           Wire proxy = trial.connect().send(header);
-          Wire client = proxy.secured(authority.sslContext(null))) {
+          Wire client = proxy.secured(ca.sslContext(null))) {
         assertThat(client.send("hello").readText(5)).isEqualTo("hello");
         Peer peer = trial.begun().peer();
         assertThat(peer.address()).isEqualTo(address("203.0.113.7", 54321));
@@ -271,8 +271,8 @@ class ProxyProtocolTest {
     "OPTIONAL, 07,"
   })
   void a_reported_name_counts_only_where_it_is_wanted(
-      ProxyTls wanted, String flags, @Nullable String name) throws IOException {
-    try (Trial trial = new Trial(TRUSTING, Duration.ofSeconds(30), wanted);
+      ProxyTls proxyTls, String flags, @Nullable String name) throws IOException {
+    try (Trial trial = new Trial(TRUSTING, Duration.ofSeconds(30), proxyTls);
         Wire proxy = trial.connect()) {
       proxy.send(withTls("21", flags, 0, "7a6fc3a9")).send("a").read(1);
 
@@ -294,8 +294,8 @@ class ProxyProtocolTest {
     "REQUIRED, 21, 00, 0, 61"
   })
   void a_client_is_refused_if_the_proxy_reports_too_little(
-      ProxyTls wanted, String command, String flags, int verify, String name) throws IOException {
-    try (Trial trial = new Trial(TRUSTING, Duration.ofSeconds(30), wanted);
+      ProxyTls proxyTls, String command, String flags, int verify, String name) throws IOException {
+    try (Trial trial = new Trial(TRUSTING, Duration.ofSeconds(30), proxyTls);
         Wire proxy = trial.connect()) {
       assertThat(proxy.send(withTls(command, flags, verify, name)).readToEnd()).isEmpty();
       assertThat(trial.noneBegan()).isTrue();

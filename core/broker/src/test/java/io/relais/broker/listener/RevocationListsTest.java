@@ -62,21 +62,21 @@ class RevocationListsTest {
     return file("crl");
   }
 
-  private Trial serve(ClientCertificate asked) throws IOException {
+  private Trial serve(ClientCertificate clientCertificate) throws IOException {
     var settings =
         new TlsSettings(
             file("server.pem"),
             file("server.key"),
             file("ca.pem"),
-            asked,
+            clientCertificate,
             List.of(),
             CertificateName.COMMON_NAME,
             List.of(crl()));
     return new Trial(Options.of(Transport.TLS).withTls(settings));
   }
 
-  private boolean letsIn(Trial trial, Issued shown, String... versions) {
-    return letsIn(trial, authority.sslContext(shown), versions);
+  private boolean letsIn(Trial trial, Issued presented, String... versions) {
+    return letsIn(trial, authority.sslContext(presented), versions);
   }
 
   private boolean letsIn(Trial trial, SSLContext withSessions, String... versions) {

@@ -70,11 +70,11 @@ class TlsListenerTest {
         Wire plain = trial.connect();
         Wire client = plain.secured(authority.sslContext(null))) {
       assertThat(client.send("hello").readText(5)).isEqualTo("hello");
-      Trial.Begun begun = trial.begun();
-      assertThat(begun.peer().secure()).isTrue();
-      assertThat(begun.peer().certificate()).isNull();
-      assertThat(begun.active()).isTrue();
-      assertThat(begun.hasDeadline()).isTrue();
+      Trial.Begun started = trial.begun();
+      assertThat(started.peer().secure()).isTrue();
+      assertThat(started.peer().certificate()).isNull();
+      assertThat(started.active()).isTrue();
+      assertThat(started.hasDeadline()).isTrue();
     }
   }
 
@@ -131,15 +131,15 @@ class TlsListenerTest {
   @Test
   void a_client_certificate_becomes_part_of_the_peer() throws IOException {
     authority.issue("localhost", "EC").write(certificate(), key());
-    Issued own = authority.issue("sensor-7", "EC");
+    Issued clientIdentity = authority.issue("sensor-7", "EC");
 
     try (Trial trial = serve(ClientCertificate.REQUIRED);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.sslContext(own))) {
+        Wire client = plain.secured(authority.sslContext(clientIdentity))) {
       client.send("a").read(1);
 
       Peer peer = trial.begun().peer();
-      assertThat(peer.certificate()).isEqualTo(own.certificate());
+      assertThat(peer.certificate()).isEqualTo(clientIdentity.certificate());
       assertThat(peer.commonName()).isEqualTo("sensor-7");
     }
   }
@@ -151,11 +151,11 @@ class TlsListenerTest {
     Issued foreign = other.issue("sensor-7", "EC");
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
-      for (Issued shown : new Issued[] {null, foreign}) {
+      for (Issued presented : new Issued[] {null, foreign}) {
         try (Wire plain = trial.connect()) {
           assertThatThrownBy(
                   () -> {
-                    Wire client = plain.secured(authority.sslContext(shown));
+                    Wire client = plain.secured(authority.sslContext(presented));
                     client.send("a").read(1); // with 1.3 the client hears of it here
                   })
               .isInstanceOf(IOException.class);
@@ -298,11 +298,11 @@ class TlsListenerTest {
   void a_link_that_is_switched_above_the_files_is_noticed() throws IOException {
     Issued first = authority.issue("localhost", "EC");
     Issued second = authority.issue("localhost", "EC");
-    Path one = Files.createDirectory(directory.resolve("..one"));
-    Path two = Files.createDirectory(directory.resolve("..two"));
-    first.write(one.resolve("tls.crt"), one.resolve("tls.key"));
-    second.write(two.resolve("tls.crt"), two.resolve("tls.key"));
-    Path current = Files.createSymbolicLink(directory.resolve("..data"), one.getFileName());
+    Path firstDir = Files.createDirectory(directory.resolve("..one"));
+    Path secondDir = Files.createDirectory(directory.resolve("..two"));
+    first.write(firstDir.resolve("tls.crt"), firstDir.resolve("tls.key"));
+    second.write(secondDir.resolve("tls.crt"), secondDir.resolve("tls.key"));
+    Path current = Files.createSymbolicLink(directory.resolve("..data"), firstDir.getFileName());
     Path certificate =
         Files.createSymbolicLink(directory.resolve("tls.crt"), Path.of("..data/tls.crt"));
     Path key = Files.createSymbolicLink(directory.resolve("tls.key"), Path.of("..data/tls.key"));
@@ -318,7 +318,7 @@ class TlsListenerTest {
 
     try (Trial trial = new Trial(Options.of(Transport.TLS).withTls(settings))) {
       assertThat(shows(trial, first)).isTrue();
-      Path link = Files.createSymbolicLink(directory.resolve("..next"), two.getFileName());
+      Path link = Files.createSymbolicLink(directory.resolve("..next"), secondDir.getFileName());
       Files.move(link, current, StandardCopyOption.ATOMIC_MOVE);
 
       await().atMost(10, SECONDS).until(() -> shows(trial, second));
@@ -368,7 +368,7 @@ class TlsListenerTest {
 
   @Test
   void what_is_wrong_with_the_files_is_said_when_binding() throws IOException {
-    Issued one = authority.issue("localhost", "EC");
+    Issued server = authority.issue("localhost", "EC");
     Issued other = authority.issue("localhost", "EC");
     Issued rsa = authority.issue("localhost", "RSA");
 
@@ -376,12 +376,12 @@ class TlsListenerTest {
         .isInstanceOf(IOException.class)
         .hasMessage("listener trial: " + certificate() + ": not found");
 
-    one.write(certificate(), key());
+    server.write(certificate(), key());
     Files.delete(key());
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .hasMessage("listener trial: " + key() + ": not found");
 
-    Files.writeString(key(), CertificateAuthority.pem(one.certificate()));
+    Files.writeString(key(), CertificateAuthority.pem(server.certificate()));
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .hasMessageContaining(key() + ": contains no private key");
 

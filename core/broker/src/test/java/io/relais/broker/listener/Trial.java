@@ -241,7 +241,7 @@ final class Trial implements AutoCloseable {
   }
 
   /// What is done meanwhile comes to the loop at once.
-  void whileTheLoopRests(Work what) throws IOException {
+  void whileTheLoopRests(Work work) throws IOException {
     CountDownLatch done = new CountDownLatch(1);
     loops.execute(
         () -> {
@@ -252,7 +252,7 @@ final class Trial implements AutoCloseable {
           }
         });
     try {
-      what.run();
+      work.run();
     } finally {
       done.countDown();
     }

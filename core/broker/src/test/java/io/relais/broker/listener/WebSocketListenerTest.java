@@ -88,8 +88,8 @@ class WebSocketListenerTest {
     private final int wanted;
     final CompletableFuture<byte[]> all = new CompletableFuture<>();
 
-    Collector(int wanted) {
-      this.wanted = wanted;
+    Collector(int expectedBytes) {
+      this.wanted = expectedBytes;
     }
 
     @Override
@@ -153,27 +153,27 @@ class WebSocketListenerTest {
 
   @Test
   void peers_who_never_end_their_handshake_share_a_bound() throws IOException {
-    int most = (int) (Trial.STRANGERS_BYTES_MAX / Transport.WEBSOCKET.strangerBytes());
+    int maxHandshakes = (int) (Trial.STRANGERS_BYTES_MAX / Transport.WEBSOCKET.strangerBytes());
     List<Wire> silent = new ArrayList<>();
     try (Trial trial = new Trial(WEB)) {
-      for (int i = 0; i < most + 5; i++) {
+      for (int i = 0; i < maxHandshakes + 5; i++) {
         silent.add(trial.connect());
       }
 
       await().atMost(10, SECONDS).until(() -> trial.counters().get(Refusal.MEMORY) == 5);
     } finally {
-      for (Wire one : silent) {
-        one.close();
+      for (Wire client : silent) {
+        client.close();
       }
     }
   }
 
   @Test
   void it_works_through_tls() throws Exception {
-    CertificateAuthority authority = new CertificateAuthority("Tests");
+    CertificateAuthority ca = new CertificateAuthority("Tests");
     Path certificate = directory.resolve("server.pem");
     Path key = directory.resolve("server.key");
-    authority.issue("localhost", "EC").write(certificate, key);
+    ca.issue("localhost", "EC").write(certificate, key);
     TlsSettings tls =
         new TlsSettings(
             certificate,
@@ -185,7 +185,7 @@ class WebSocketListenerTest {
             List.of());
     Collector collector = new Collector(100_000);
     try (Trial trial = new Trial(Options.of(Transport.SECURE_WEBSOCKET).withTls(tls));
-        HttpClient http = HttpClient.newBuilder().sslContext(authority.sslContext(null)).build()) {
+        HttpClient http = HttpClient.newBuilder().sslContext(ca.sslContext(null)).build()) {
       WebSocket socket =
           http.newWebSocketBuilder()
               .subprotocols("mqtt")
@@ -387,13 +387,13 @@ class WebSocketListenerTest {
       direct.send(upgrade("/mqtt", "mqtt", spoofed)).readHttpHead();
       proxied.send(upgrade("/mqtt", "mqtt", spoofed, "X-Forwarded-Proto: https")).readHttpHead();
 
-      Peer unbelieved = open.begun().peer();
-      Peer believed = behind.begun().peer();
-      assertThat(unbelieved.address()).isEqualTo(direct.socket().getLocalSocketAddress());
-      assertThat(believed.address())
+      Peer untrusted = open.begun().peer();
+      Peer trusted = behind.begun().peer();
+      assertThat(untrusted.address()).isEqualTo(direct.socket().getLocalSocketAddress());
+      assertThat(trusted.address())
           .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("203.0.113.7"), 0));
-      assertThat(believed.secure()).isTrue();
-      assertThat(believed.socketAddress()).isEqualTo(proxied.socket().getLocalSocketAddress());
+      assertThat(trusted.secure()).isTrue();
+      assertThat(trusted.socketAddress()).isEqualTo(proxied.socket().getLocalSocketAddress());
     }
   }
 }

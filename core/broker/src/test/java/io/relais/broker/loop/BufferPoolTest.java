@@ -19,14 +19,14 @@ class BufferPoolTest {
 
   @Test
   void the_spare_arrays_of_all_loops_share_one_budget() {
-    byte[] kept = first.borrow(60_000);
+    byte[] pooled = first.borrow(60_000);
     byte[] tooMany = second.borrow(60_000);
 
-    first.giveBack(kept);
+    first.giveBack(pooled);
     second.giveBack(tooMany);
 
     assertThat(second.borrow(60_000)).isNotSameAs(tooMany);
-    assertThat(first.borrow(60_000)).isSameAs(kept);
+    assertThat(first.borrow(60_000)).isSameAs(pooled);
   }
 
   @Test

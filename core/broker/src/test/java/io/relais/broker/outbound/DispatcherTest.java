@@ -61,22 +61,22 @@ class DispatcherTest {
   /// The entries that the store has been asked to remove.
   private List<Long> removing() {
     return node.lane.commands().stream()
-        .flatMapToLong(one -> Arrays.stream(((Command.RemoveShared) one).sequences()))
+        .flatMapToLong(command -> Arrays.stream(((Command.RemoveShared) command).sequences()))
         .boxed()
         .toList();
   }
 
   @Test
   void members_take_turns() throws MalformedPacket {
-    var one = node.connect("one");
+    var first = node.connect("one");
     var other = node.connect("other");
-    one.subscribe(GROUP, 1);
+    first.subscribe(GROUP, 1);
     other.subscribe(GROUP, 1);
     enqueue(1, "a", "b", "c", "d");
 
     begin(GROUP);
 
-    assertThat(one.payloads()).containsExactly("a", "c");
+    assertThat(first.payloads()).containsExactly("a", "c");
     assertThat(other.payloads()).containsExactly("b", "d");
   }
 
@@ -373,7 +373,8 @@ class DispatcherTest {
     for (Command command : node.lane.commands()) {
       if (command instanceof Command.PutBack back) {
         front.addAll(
-            0, back.messages().stream().map(one -> new String(one.payload(), UTF_8)).toList());
+            0,
+            back.messages().stream().map(message -> new String(message.payload(), UTF_8)).toList());
       }
     }
     return front;

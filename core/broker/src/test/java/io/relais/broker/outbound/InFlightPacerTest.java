@@ -38,14 +38,14 @@ class InFlightPacerTest {
     return sent;
   }
 
-  /// @param answerTime for the time at which a message is sent
+  /// @param ackTime for the time at which a message is sent
   /// @return the most messages in flight
-  private int run(long millis, LongUnaryOperator answerTime) {
-    return run(millis, answerTime, Supply.ENDLESS);
+  private int run(long millis, LongUnaryOperator ackTime) {
+    return run(millis, ackTime, Supply.ENDLESS);
   }
 
-  private int run(long millis, LongUnaryOperator answerTime, Supply supply) {
-    int most = 0;
+  private int run(long millis, LongUnaryOperator ackTime, Supply supply) {
+    int maxInFlight = 0;
     for (long end = now + millis; now < end; now++) {
       while (!flying.isEmpty() && flying.element().answerMillis <= now) {
         Flight answered = flying.remove();
@@ -55,11 +55,11 @@ class InFlightPacerTest {
       pace.onWaited(now);
       int available = supply == Supply.ENDLESS ? 1_024 : now % 100 == 0 ? 1 : 0;
       for (; available > 0 && pace.room() > 0 && flying.size() < 1_024; available--) {
-        flying.add(new Flight(send(), answerTime.applyAsLong(now)));
+        flying.add(new Flight(send(), ackTime.applyAsLong(now)));
       }
-      most = Math.max(most, flying.size());
+      maxInFlight = Math.max(maxInFlight, flying.size());
     }
-    return most;
+    return maxInFlight;
   }
 
   private LongUnaryOperator oneAfterAnother(long millisEach) {
@@ -69,17 +69,17 @@ class InFlightPacerTest {
     };
   }
 
-  private LongUnaryOperator inOrder(LongUnaryOperator answerTime) {
+  private LongUnaryOperator inOrder(LongUnaryOperator ackTime) {
     return sent -> {
-      freeMillis = Math.max(freeMillis, answerTime.applyAsLong(sent));
+      freeMillis = Math.max(freeMillis, ackTime.applyAsLong(sent));
       return freeMillis;
     };
   }
 
   @ParameterizedTest
   @CsvSource({"10, 50", "30, 20", "900, 20", "1500, 40", "2500, 80"})
-  void a_slow_reader_has_little_in_front_of_its_answers(long millisEach, int most) {
-    assertThat(run(120_000, oneAfterAnother(millisEach))).isEqualTo(most);
+  void a_slow_reader_has_little_in_front_of_its_answers(long millisEach, int expectedInFlight) {
+    assertThat(run(120_000, oneAfterAnother(millisEach))).isEqualTo(expectedInFlight);
   }
 
   @ParameterizedTest
@@ -147,11 +147,11 @@ class InFlightPacerTest {
   }
 
   /// The average after a first quick answer and half a minute of running.
-  private long answersPerRoundTrip(long roundTripMillis, LongUnaryOperator answerTime) {
+  private long answersPerRoundTrip(long roundTripMillis, LongUnaryOperator ackTime) {
     pace.onAnswer(send(), 0);
-    run(30_000, answerTime);
+    run(30_000, ackTime);
     answers = 0;
-    run(100 * roundTripMillis, answerTime);
+    run(100 * roundTripMillis, ackTime);
     return answers / 100;
   }
 

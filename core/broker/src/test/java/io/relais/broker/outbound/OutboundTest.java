@@ -59,7 +59,7 @@ class OutboundTest {
     offer(subscription, "b", 0);
 
     assertThat(client.received())
-        .extracting(one -> ((Packet.Publish) one).qos())
+        .extracting(packet -> ((Packet.Publish) packet).qos())
         .containsExactly(1, 0);
   }
 
@@ -94,7 +94,7 @@ class OutboundTest {
   @Test
   void all_backlogs_share_a_quarter_of_the_memory_of_the_broker() throws MalformedPacket {
     try (var small = new OneLoop(null, 40_000)) {
-      Subscription one =
+      Subscription first =
           small
               .connect("one", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(1))
               .subscribe("t", 1);
@@ -102,14 +102,14 @@ class OutboundTest {
           small
               .connect("other", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(1))
               .subscribe("t", 1);
-      offer(one, "fills the window", 1);
+      offer(first, "fills the window", 1);
       offer(other, "fills the window", 1);
 
-      assertThat(offer(one, "x".repeat(6_000), 1)).isEqualTo(DeliveryOutcome.QUEUED);
+      assertThat(offer(first, "x".repeat(6_000), 1)).isEqualTo(DeliveryOutcome.QUEUED);
       assertThat(offer(other, "y".repeat(5_000), 1)).isEqualTo(DeliveryOutcome.QUEUED);
       small.runTasks();
 
-      assertThat(((Outbound) one.subscriber).waitingMessages()).isZero();
+      assertThat(((Outbound) first.subscriber).waitingMessages()).isZero();
       assertThat(((Outbound) other.subscriber).waitingMessages()).isOne();
       assertThat(small.count(Counter.DROPPED_QUEUE_FULL)).isOne();
     }
@@ -177,7 +177,7 @@ class OutboundTest {
     offer(subscription, "b", 0);
 
     assertThat(client.received())
-        .extracting(one -> ((Packet.Publish) one).topic())
+        .extracting(packet -> ((Packet.Publish) packet).topic())
         .containsExactly("t", "");
   }
 
@@ -193,7 +193,7 @@ class OutboundTest {
             OneLoop.entry(0, OneLoop.message("a", 1, 0)),
             OneLoop.entry(1, OneLoop.message("b", 1, 0))));
     assertThat(client.received())
-        .extracting(one -> ((Packet.Publish) one).dup())
+        .extracting(packet -> ((Packet.Publish) packet).dup())
         .containsExactly(true, false);
 
     client.outbound.acks().onPuback(1);
@@ -212,7 +212,8 @@ class OutboundTest {
     Subscription member = client.subscribe("$share/g/t", 1);
     List<Message> messages =
         List.of(OneLoop.message("sent", 1, 0), OneLoop.message("waiting", 1, 0));
-    messages.forEach(one -> client.outbound.offerToMember(client.outbound.deliveryOf(one), member));
+    messages.forEach(
+        message -> client.outbound.offerToMember(client.outbound.deliveryOf(message), member));
 
     Map<SubscriptionFilter, List<Message>> unsent = client.outbound.end();
 
@@ -330,11 +331,11 @@ class OutboundTest {
     return client.received().stream()
         .map(Packet.Publish.class::cast)
         .map(
-            one ->
+            publish ->
                 "q"
-                    + one.qos()
+                    + publish.qos()
                     + " "
-                    + one.properties().entries().stream().map(Properties.Entry::value).toList())
+                    + publish.properties().entries().stream().map(Properties.Entry::value).toList())
         .toList();
   }
 

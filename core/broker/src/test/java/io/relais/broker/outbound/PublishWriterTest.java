@@ -64,7 +64,7 @@ class PublishWriterTest {
     send(client, message("b", 1));
 
     assertThat(client.received())
-        .extracting(one -> ((Packet.Publish) one).topic())
+        .extracting(packet -> ((Packet.Publish) packet).topic())
         .containsExactly("a", "b", "", "b");
   }
 
@@ -77,7 +77,7 @@ class PublishWriterTest {
     send(client, message("t", 1), IntStream.rangeClosed(1, ids).toArray());
 
     assertThat(client.received())
-        .extracting(one -> ((Packet.Publish) one).qos())
+        .extracting(packet -> ((Packet.Publish) packet).qos())
         .hasSize(copies)
         .containsOnlyOnce(1)
         .endsWith(1);

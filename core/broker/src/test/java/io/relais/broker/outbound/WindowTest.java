@@ -25,7 +25,8 @@ class WindowTest {
   }
 
   private static List<Window.Sent> sendAndAcknowledge(Window window, long from, int count) {
-    var all = LongStream.range(from, from + count).mapToObj(one -> send(window, one)).toList();
+    var all =
+        LongStream.range(from, from + count).mapToObj(sequence -> send(window, sequence)).toList();
     all.forEach(window::finish);
     all.forEach(window::free);
     return all;
@@ -73,20 +74,20 @@ class WindowTest {
   @Test
   void a_busy_window_uses_its_objects_again_within_the_budget_and_a_quiet_one_keeps_none() {
     int spareBytes = 64 + 66; // a spare object keeps its topic
-    var forForty = new LoopBudgets(new NodeBudgets(128L * 40 * spareBytes), Runnable::run);
-    var quiet = new Window(forForty);
-    var busy = new Window(forForty);
+    var budgetForForty = new LoopBudgets(new NodeBudgets(128L * 40 * spareBytes), Runnable::run);
+    var quiet = new Window(budgetForForty);
+    var busy = new Window(budgetForForty);
     List<Window.Sent> few = sendAndAcknowledge(quiet, 0, 4);
     List<Window.Sent> many = sendAndAcknowledge(busy, 0, 64);
 
     assertThat(sendAndAcknowledge(quiet, 4, 4)).doesNotContainAnyElementsOf(few);
     assertThat(sendAndAcknowledge(busy, 64, 64)).filteredOn(many::contains).hasSize(40);
     assertThat(busy.unacknowledged()).isEmpty();
-    assertThat(forForty.takeSpare(1)).isFalse();
+    assertThat(budgetForForty.takeSpare(1)).isFalse();
 
     busy.end();
-    assertThat(forForty.takeSpare(40 * spareBytes)).isTrue();
-    assertThat(forForty.takeSpare(1)).isFalse();
+    assertThat(budgetForForty.takeSpare(40 * spareBytes)).isTrue();
+    assertThat(budgetForForty.takeSpare(1)).isFalse();
   }
 
   @ParameterizedTest

@@ -122,10 +122,11 @@ class RateTest {
 
   @Test
   void an_address_that_is_refused_takes_nothing_of_what_is_for_its_listener() throws Exception {
-    var one = new RateLimits(1, 0, 0, 0);
+    var onePerSecond = new RateLimits(1, 0, 0, 0);
     var rates =
         new Rates(
-            new RateSettings(RateLimits.OFF, RateLimits.OFF, one, new RateLimits(2, 0, 0, 0)),
+            new RateSettings(
+                RateLimits.OFF, RateLimits.OFF, onePerSecond, new RateLimits(2, 0, 0, 0)),
             1,
             100,
             false);

@@ -48,7 +48,7 @@ class RewritesTest {
     "x/y/123, z/y/123",
     "$delayed/5/y/a/z/b, $delayed/5/y/z/b",
   })
-  void the_rules_of_emqx_have_the_same_outcome(String topic, String becomes) {
+  void the_rules_of_emqx_have_the_same_outcome(String topic, String expected) {
     Rewrites rules =
         rules(
             rule("x/#", "^x/y/(.+)$", "z/y/$1"),
@@ -57,8 +57,8 @@ class RewritesTest {
 
     Outcome outcome = rules.ofTopic(topic, ANN);
 
-    String made = outcome instanceof Outcome.Other(String other, int _) ? other : topic;
-    assertThat(made).isEqualTo(becomes);
+    String rewritten = outcome instanceof Outcome.Other(String other, int _) ? other : topic;
+    assertThat(rewritten).isEqualTo(expected);
   }
 
   @Test
@@ -132,9 +132,9 @@ class RewritesTest {
       })
   @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void rules_that_cannot_be_are_refused_with_what_is_wrong(
-      String source, String regex, String destination, @Nullable String why) {
+      String source, String regex, String destination, @Nullable String expectedMessage) {
     assertThatThrownBy(() -> rule(source, regex, destination))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(why == null ? source : why);
+        .hasMessageContaining(expectedMessage == null ? source : expectedMessage);
   }
 }

@@ -45,13 +45,13 @@ class RouterTest {
 
   @Test
   void a_list_that_is_taken_out_leaves_the_other_kind() {
-    SubscriptionList there = tree.attach("a", 0, PERSISTENT);
+    SubscriptionList persistent = tree.attach("a", 0, PERSISTENT);
     var _ = tree.attach("a", 0, TRANSIENT);
 
     tree.detach("a", 0, TRANSIENT);
 
     assertThat(route("a").receivers(true)[0]).isNull();
-    assertThat(route("a").receivers(false)[0]).containsExactly(there);
+    assertThat(route("a").receivers(false)[0]).containsExactly(persistent);
     tree.detach("a", 0, PERSISTENT);
     assertThat(route("a").isEmpty()).isTrue();
     assertThat(route("a").hasPersistents()).isFalse();

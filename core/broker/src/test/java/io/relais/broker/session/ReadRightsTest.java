@@ -45,20 +45,24 @@ class ReadRightsTest {
         .set(
             new Policy() {
               @Override
-              public Verdict mayConnect(Client who, Consumer<Verdict> later) {
+              public Verdict mayConnect(Client checkedClient, Consumer<Verdict> later) {
                 return Verdict.ALLOW;
               }
 
               @Override
               public Verdict mayPublish(
-                  Client who, String topic, int qos, boolean retain, Consumer<Verdict> later) {
+                  Client checkedClient,
+                  String topic,
+                  int qos,
+                  boolean retain,
+                  Consumer<Verdict> later) {
                 questions.add(later);
                 return Verdict.LATER;
               }
 
               @Override
               public Verdict maySubscribe(
-                  Client who, String filter, int qos, Consumer<Verdict> later) {
+                  Client checkedClient, String filter, int qos, Consumer<Verdict> later) {
                 if (filter.equals("throws")) {
                   throw new IllegalStateException();
                 }
@@ -67,7 +71,7 @@ class ReadRightsTest {
               }
 
               @Override
-              public boolean mayReceive(Client who, String topic) {
+              public boolean mayReceive(Client checkedClient, String topic) {
                 throw new IllegalStateException();
               }
             });
@@ -100,7 +104,7 @@ class ReadRightsTest {
   private static Supplier<List<StoredSubscription>> subscriptions(String... filters) {
     var all =
         Stream.of(filters)
-            .map(one -> new StoredSubscription(Records.filter(one), 1, false, false, 0, 0))
+            .map(filter -> new StoredSubscription(Records.filter(filter), 1, false, false, 0, 0))
             .toList();
     return () -> all;
   }

@@ -148,7 +148,7 @@ class TenancyTest {
   void its_rates_hold_for_all_nodes_together() {
     var off = new RateSettings(RateLimits.OFF, RateLimits.OFF, RateLimits.OFF, RateLimits.OFF);
     List<Rates> nodes = List.of(new Rates(off, 1, 10, true), new Rates(off, 1, 10, true));
-    nodes.forEach(one -> one.setTenants(Map.of(new Mount("a/"), new RateLimits(1, 0, 0, 0))));
+    nodes.forEach(rates -> rates.setTenants(Map.of(new Mount("a/"), new RateLimits(1, 0, 0, 0))));
     Client client = client("a", "a", "a", "x");
     var use = new ByteWriter(64);
 

@@ -96,19 +96,19 @@ public final class CheckpointTransfer implements CheckpointStorage {
     return sizes;
   }
 
-  /// @param begun the ID of the offer that `present` is about
+  /// @param resumedId the ID of the offer that `present` is about
   private void send(
-      String to, String begun, Map<String, Long> present, boolean tellsId, DataOutputStream out)
+      String to, String resumedId, Map<String, Long> present, boolean sendsId, DataOutputStream out)
       throws IOException {
-    Offer offer = enter(to, begun);
+    Offer offer = enter(to, resumedId);
     try {
-      if (tellsId) {
+      if (sendsId) {
         out.writeUTF(offer == null ? "" : offer.id);
       }
       out.writeUTF(offer == null ? "" : offer.folder.getFileName().toString());
       Transfers.send(
           offer == null ? List.of() : files(offer.folder),
-          offer != null && offer.id.equals(begun) ? present : Map.of(),
+          offer != null && offer.id.equals(resumedId) ? present : Map.of(),
           out);
     } finally {
       if (offer != null) {
@@ -117,10 +117,10 @@ public final class CheckpointTransfer implements CheckpointStorage {
     }
   }
 
-  private @Nullable Offer enter(String to, String begun) throws IOException {
+  private @Nullable Offer enter(String to, String resumedId) throws IOException {
     synchronized (this) {
       Offer offer = offers.get(to);
-      if (offer != null && offer.id.equals(begun)) {
+      if (offer != null && offer.id.equals(resumedId)) {
         offer.readers++;
         return offer;
       }
@@ -171,7 +171,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
 
   @Override
   public synchronized boolean needsLog() {
-    return offers.values().stream().anyMatch(one -> !isOver(one));
+    return offers.values().stream().anyMatch(offer -> !isOver(offer));
   }
 
   private boolean isOver(Offer offer) {
@@ -180,12 +180,12 @@ public final class CheckpointTransfer implements CheckpointStorage {
 
   @Override
   public void release() throws IOException {
-    List<Offer> over;
+    List<Offer> expired;
     synchronized (this) {
-      over = offers.values().stream().filter(this::isOver).toList();
-      offers.values().removeAll(over);
+      expired = offers.values().stream().filter(this::isOver).toList();
+      offers.values().removeAll(expired);
     }
-    for (Offer offer : over) {
+    for (Offer offer : expired) {
       checkpoints.release(offer.folder);
     }
   }
@@ -221,13 +221,13 @@ public final class CheckpointTransfer implements CheckpointStorage {
 
   private String receive(String from, Position after, Path into) throws IOException {
     PrivateFiles.createFolder(into);
-    boolean continues = transfers.isKnownBy(from);
+    boolean canResume = transfers.isKnownBy(from);
     String name =
         transfers.ask(
             from,
-            continues ? KIND : Transfers.WHOLE_CHECKPOINT,
+            canResume ? KIND : Transfers.WHOLE_CHECKPOINT,
             (in, out) -> {
-              String id = continues ? askForRest(into, in, out) : "";
+              String id = canResume ? askForRest(into, in, out) : "";
               if (id.isEmpty() || !id.equals(downloading)) {
                 DataDirectory.delete(into);
                 PrivateFiles.createFolder(into);

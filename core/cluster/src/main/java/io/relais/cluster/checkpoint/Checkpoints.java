@@ -58,16 +58,16 @@ public final class Checkpoints {
   }
 
   public synchronized List<Position> newestFirst() {
-    return all().reversed().stream().map(one -> position(one)).toList();
+    return all().reversed().stream().map(checkpoint -> position(checkpoint)).toList();
   }
 
   /// Makes this checkpoint the newest one.
-  public synchronized void deleteAfter(Position kept) throws IOException {
-    for (Path one : all().reversed()) {
-      if (position(one).equals(kept)) {
+  public synchronized void deleteAfter(Position newestToKeep) throws IOException {
+    for (Path checkpoint : all().reversed()) {
+      if (position(checkpoint).equals(newestToKeep)) {
         return;
       }
-      delete(one);
+      delete(checkpoint);
     }
   }
 
@@ -139,8 +139,8 @@ public final class Checkpoints {
   }
 
   public synchronized void clear() throws IOException {
-    for (Path one : all()) {
-      delete(one);
+    for (Path checkpoint : all()) {
+      delete(checkpoint);
     }
   }
 

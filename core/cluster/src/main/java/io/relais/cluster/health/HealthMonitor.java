@@ -60,7 +60,7 @@ public final class HealthMonitor {
   /// @param damage see [StoreHealth#failure]
   /// @throws IOException why the node must stop now
   public void step(
-      Presence own,
+      Presence self,
       Majority cluster,
       Set<String> voters,
       @Nullable String original,
@@ -68,7 +68,7 @@ public final class HealthMonitor {
       throws IOException {
     IOException found = reason;
     if (found == null) {
-      reason = findReason(own, cluster, voters, original, damage);
+      reason = findReason(self, cluster, voters, original, damage);
       reasonNanos = clock.nanos();
     } else if (clock.nanos() - reasonNanos >= REMOVAL_GRACE_PERIOD.toNanos()) {
       throw found;
@@ -76,7 +76,7 @@ public final class HealthMonitor {
   }
 
   private @Nullable IOException findReason(
-      Presence own,
+      Presence self,
       Majority cluster,
       Set<String> voters,
       @Nullable String original,
@@ -90,15 +90,15 @@ public final class HealthMonitor {
       members.enter(Membership.Phase.CLONE);
       return new IOException(
           "The node '%s' is still running at %s. %s"
-              .formatted(own.node(), original, Membership.cloneAdvice(data)));
+              .formatted(self.node(), original, Membership.cloneAdvice(data)));
     }
-    List<String> contradicting = cluster.contradicting(own);
+    List<String> contradicting = cluster.contradicting(self);
     if (!contradicting.isEmpty()) {
       return new IOException(
           "This node has applied log entries that %s do not have, which can happen after restoring snapshots taken at different times. Its data directory %s is kept. To continue with their data, move that directory away and start this node again. To continue with this node's data and lose what they have stored since, stop all nodes, run `relais cluster recover` here, and move their data directories away"
               .formatted(String.join(" and ", contradicting), data.toAbsolutePath().normalize()));
     }
-    if (damage != null && cluster.canRepair(own.node(), voters)) {
+    if (damage != null && cluster.canRepair(self.node(), voters)) {
       return new IOException(members.onDamage(damage));
     }
     if (closeReason != null && clock.nanos() - closedNanos >= CLOSED_LOG_GRACE_PERIOD.toNanos()) {

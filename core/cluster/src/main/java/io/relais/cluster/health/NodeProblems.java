@@ -45,24 +45,24 @@ public final class NodeProblems {
   }
 
   /// @param nodes those that answer, including this one
-  public void update(Presence own, List<Presence> nodes, Map<String, AddressClaims.Clone> clones) {
+  public void update(Presence self, List<Presence> nodes, Map<String, AddressClaims.Clone> clones) {
     long now = clock.nanos();
     List<NodeProblem> found = new ArrayList<>();
     for (Presence node : nodes) {
-      observeData(node, own, found);
-      observeDisk(node, own, now, found);
+      observeData(node, self, found);
+      observeDisk(node, self, now, found);
     }
     List<String> names = nodes.stream().map(Presence::node).toList();
     slowSinceNanos.keySet().retainAll(names);
     fullSinceNanos.keySet().retainAll(names);
-    damaged.retainAll(own.roster().names());
-    diverged.retainAll(own.roster().names());
+    damaged.retainAll(self.roster().names());
+    diverged.retainAll(self.roster().names());
     for (String node : damaged) {
       add(
           found,
           Kind.DAMAGED,
           node,
-          "the data of %s is damaged; " + NodeProblem.repairAdvice(own.roster().voters().size()));
+          "the data of %s is damaged; " + NodeProblem.repairAdvice(self.roster().voters().size()));
     }
     for (String node : diverged) {
       add(
@@ -74,7 +74,7 @@ public final class NodeProblems {
     }
     clones.forEach(
         (node, clone) -> {
-          Roster.Seat seat = own.roster().seats().get(node);
+          Roster.Seat seat = self.roster().seats().get(node);
           boolean isMemberNow =
               seat != null && Roster.written(seat.address()).equals(clone.address());
           if (!isMemberNow && now - clone.refusedNanos() <= SHOWN_AFTERWARDS.toNanos()) {
@@ -89,7 +89,7 @@ public final class NodeProblems {
     all = List.copyOf(found);
   }
 
-  private void observeData(Presence node, Presence own, List<NodeProblem> found) {
+  private void observeData(Presence node, Presence self, List<NodeProblem> found) {
     String name = node.node();
     if (node.health().isDamaged()) {
       damaged.add(name);
@@ -103,8 +103,8 @@ public final class NodeProblems {
     } else if (node.isServing()) {
       damaged.remove(name);
     }
-    if (node.health().contradicts(own.health())) {
-      if (own.hasLeader()) {
+    if (node.health().contradicts(self.health())) {
+      if (self.hasLeader()) {
         diverged.add(name);
       }
     } else if (node.isServing()) {
@@ -112,7 +112,7 @@ public final class NodeProblems {
     }
   }
 
-  private void observeDisk(Presence node, Presence own, long now, List<NodeProblem> found) {
+  private void observeDisk(Presence node, Presence self, long now, List<NodeProblem> found) {
     String name = node.node();
     if (node.health().hasSteppedAside()) {
       add(
@@ -122,7 +122,7 @@ public final class NodeProblems {
           "%s has stepped aside because its disk is nearly full, so the cluster has one copy fewer; free"
               + " up space there, and the node catches up automatically");
     }
-    if (!node.isDiskFull() || name.equals(own.node())) {
+    if (!node.isDiskFull() || name.equals(self.node())) {
       fullSinceNanos.remove(name);
     } else if (now - fullSinceNanos.computeIfAbsent(name, unused -> now) >= FULL_FOR.toNanos()) {
       add(
@@ -133,7 +133,7 @@ public final class NodeProblems {
               + " free up space on %s");
     }
     int waitMillis = node.health().diskWaitMillis();
-    if (waitMillis < SLOW_DISK_MILLIS || waitMillis <= 2 * own.health().diskWaitMillis()) {
+    if (waitMillis < SLOW_DISK_MILLIS || waitMillis <= 2 * self.health().diskWaitMillis()) {
       slowSinceNanos.remove(name);
     } else if (now - slowSinceNanos.computeIfAbsent(name, unused -> now)
         >= SLOW_DISK_FOR.toNanos()) {

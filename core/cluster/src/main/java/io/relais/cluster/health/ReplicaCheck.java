@@ -43,8 +43,8 @@ public final class ReplicaCheck {
     boolean isInLog; // the report of this node
     List<String> contradicting = List.of(); // a majority, or empty
 
-    Applied(Report own) {
-      this.own = own;
+    Applied(Report localReport) {
+      this.own = localReport;
     }
   }
 
@@ -120,16 +120,16 @@ public final class ReplicaCheck {
       applied.isReported = true;
       owed.add(applied.own);
     }
-    Set<String> judges = voters.get();
-    List<String> same =
+    Set<String> currentVoters = voters.get();
+    List<String> agreeing =
         applied.others.entrySet().stream()
             .filter(other -> other.getValue() == report.digest)
             .map(Map.Entry::getKey)
-            .filter(judges::contains)
+            .filter(currentVoters::contains)
             .toList();
     // At least two, because one node alone proves nothing.
-    if (same.size() > Math.max(1, judges.size() / 2)) {
-      applied.contradicting = same;
+    if (agreeing.size() > Math.max(1, currentVoters.size() / 2)) {
+      applied.contradicting = agreeing;
     }
   }
 

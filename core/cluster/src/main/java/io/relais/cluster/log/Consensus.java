@@ -91,7 +91,7 @@ public interface Consensus {
     /// @param after the index before the first one
     /// @param last the index of the last one, at most
     /// @return the index that it has reached, also with entries that only the log itself needs
-    long read(long after, long last, BiConsumer<Position, byte[]> each) throws IOException;
+    long read(long after, long last, BiConsumer<Position, byte[]> consumer) throws IOException;
   }
 
   /// Opens the log, and starts to pass its entries to the replica.

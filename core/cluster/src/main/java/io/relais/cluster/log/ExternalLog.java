@@ -112,15 +112,15 @@ public final class ExternalLog implements ReplicatedLog {
     try (var cursor = new LogCursor(server, given.index(), clock)) {
       require(cursor.find(settings.cluster(), given));
       readIndex = given.index();
-      try (var own =
+      try (var currentWriter =
           new LogWriter(
               cursor.connection(),
               this::record,
               () -> leadership.neededFrom(clock.nanos()),
               clock)) {
-        writer = own;
+        writer = currentWriter;
         while (!closed) {
-          own.requireWorking();
+          currentWriter.requireWorking();
           if (wantsCheckpoint.getAndSet(false)) {
             keepFrom = Math.max(keepFrom, replica.makeCheckpoint().index());
           }
@@ -129,7 +129,7 @@ public final class ExternalLog implements ReplicatedLog {
             if (isAfterNewGap(next)) {
               return;
             }
-            onRecord(next, own);
+            onRecord(next, currentWriter);
             readIndex = next.index();
           }
           if (clock.nanos() - toldNanos >= REPORT_INTERVAL_NANOS) {
@@ -174,7 +174,8 @@ public final class ExternalLog implements ReplicatedLog {
         && !Long.valueOf(next.index()).equals(gaps.put(readIndex, next.index()));
   }
 
-  private void onRecord(Stored stored, LogWriter own) throws IOException, InterruptedException {
+  private void onRecord(Stored stored, LogWriter currentWriter)
+      throws IOException, InterruptedException {
     LogRecord record = LogRecord.decode(stored);
     if (record == null
         || record.kind() == Kind.PROBE
@@ -183,15 +184,16 @@ public final class ExternalLog implements ReplicatedLog {
     }
     boolean isOwn = record.stamp() >= firstStamp && record.stamp() < nextStamp.get();
     if (isOwn && record.kind() == Kind.ENTRY) {
-      own.awaitConfirmed(record.stamp(), server.timeout()); // the clients get their acks next
+      currentWriter.awaitConfirmed(
+          record.stamp(), server.timeout()); // the clients get their acks next
     }
     if (isOwn) {
-      own.onCameBack(record.stamp());
+      currentWriter.onCameBack(record.stamp());
     }
     Leadership.Claim known = leadership.claim();
     leadership.onRecord(record, isOwn, clock.nanos());
     if (!leadership.claim().equals(known)) {
-      own.beat();
+      currentWriter.beat();
     }
     if (isOwn && problem != null) {
       problem = null;
@@ -204,12 +206,12 @@ public final class ExternalLog implements ReplicatedLog {
     }
   }
 
-  private void onProblem(String why) {
+  private void onProblem(String reason) {
     if (!closed && (problem == null || warnings.tryStart())) {
       warnings.endAfter(WARNS_EACH);
-      LOG.warn("This node cannot use the cluster's log, so it acknowledges nothing: {}", why);
+      LOG.warn("This node cannot use the cluster's log, so it acknowledges nothing: {}", reason);
     }
-    problem = why;
+    problem = reason;
   }
 
   private LogRecord record(Kind kind, byte[] entry) {
@@ -247,9 +249,9 @@ public final class ExternalLog implements ReplicatedLog {
 
   @Override
   public Receipt propose(byte[] entry) {
-    LogWriter own = writer;
-    if (own != null) {
-      own.offer(entry);
+    LogWriter currentWriter = writer;
+    if (currentWriter != null) {
+      currentWriter.offer(entry);
     }
     return Receipt.UNKNOWN;
   }
@@ -271,12 +273,12 @@ public final class ExternalLog implements ReplicatedLog {
   /// Waits for the next leader, because this node may stop right after the call.
   @Override
   public void transferLeadership(String to) {
-    LogWriter own = writer;
-    if (own == null || leader() == null) {
+    LogWriter currentWriter = writer;
+    if (currentWriter == null || leader() == null) {
       throw new LogException("This node cannot reach " + server, null);
     }
     leadership.handTo(to);
-    own.beat();
+    currentWriter.beat();
     try {
       if (!leadership.awaitLeading(to, clock)) {
         throw new LogException(

@@ -116,7 +116,9 @@ final class Leadership {
   /// See [ReplicatedLog#silent].
   synchronized Set<String> silent(Duration since, long nowNanos) {
     return node.equals(leader(nowNanos))
-        ? members.get().stream().filter(one -> isSilent(one, since)).collect(Collectors.toSet())
+        ? members.get().stream()
+            .filter(member -> isSilent(member, since))
+            .collect(Collectors.toSet())
         : Set.of();
   }
 
@@ -132,7 +134,7 @@ final class Leadership {
   synchronized long neededFrom(long nowNanos) {
     List<Long> needs =
         heard.values().stream()
-            .filter(one -> nowNanos - one.nanos < TAKE_OVER.toNanos())
+            .filter(seen -> nowNanos - seen.nanos < TAKE_OVER.toNanos())
             .map(Heard::keepFrom)
             .sorted()
             .toList();

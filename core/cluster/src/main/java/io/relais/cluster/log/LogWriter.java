@@ -118,8 +118,8 @@ final class LogWriter implements AutoCloseable {
     notifyAll();
   }
 
-  private synchronized void onFailed(IOException why) {
-    failure = failure == null ? why : failure;
+  private synchronized void onFailed(IOException cause) {
+    failure = failure == null ? cause : failure;
     notifyAll();
   }
 

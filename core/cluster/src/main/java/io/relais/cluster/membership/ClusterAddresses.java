@@ -39,7 +39,9 @@ public final class ClusterAddresses {
   }
 
   public synchronized void onRoster(Roster next) {
-    found.keySet().removeIf(one -> !Objects.equals(roster.seats().get(one), next.seats().get(one)));
+    found
+        .keySet()
+        .removeIf(member -> !Objects.equals(roster.seats().get(member), next.seats().get(member)));
     roster = next;
     publish();
   }

@@ -69,8 +69,8 @@ public final class KnownMembers {
 
   /// Without a cluster, the nodes of the configuration.
   public Roster roster() {
-    Membership own = membership;
-    return own == null ? settings.configured() : own.roster();
+    Membership current = membership;
+    return current == null ? settings.configured() : current.roster();
   }
 
   public boolean isRemoved() {
@@ -129,18 +129,18 @@ public final class KnownMembers {
 
   /// Takes over a roster of this cluster, unless a newer one is known.
   public synchronized void learn(Roster roster) {
-    Membership own = membership;
-    if (own == null || isRemoved() || roster.version() <= own.roster().version()) {
+    Membership current = membership;
+    if (current == null || isRemoved() || roster.version() <= current.roster().version()) {
       return;
     }
-    Membership next = own.with(roster);
+    Membership next = current.with(roster);
     try {
       set(next);
     } catch (IOException e) {
       failed.accept(new LogException("The members of the cluster cannot be stored: " + e, e));
       return;
     }
-    if (roster.format() == own.roster().format()) {
+    if (roster.format() == current.roster().format()) {
       LOG.info("The members of the cluster are now {}", roster);
     } else {
       LOG.info("The cluster now uses format {}. Its members are {}", roster.format(), roster);
@@ -166,8 +166,8 @@ public final class KnownMembers {
 
   /// Whether the roster has another address for this node than its configuration.
   public boolean hasMoved() {
-    Roster.Seat own = roster().seats().get(settings.node());
-    return own != null && !isRemoved() && !own.isAt(settings.address());
+    Roster.Seat seat = roster().seats().get(settings.node());
+    return seat != null && !isRemoved() && !seat.isAt(settings.address());
   }
 
   /// The command that stores the address of this node.

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /// @param nodes the nodes of this cluster that answer, which may include this one
 public record Majority(Roster roster, List<Presence> nodes) {
   /// This node, and the others that belong to its cluster.
-  public static Majority of(Presence own, Collection<Presence> others) {
+  public static Majority of(Presence self, Collection<Presence> others) {
     return new Majority(
-        own.roster(),
-        Stream.concat(Stream.of(own), others.stream())
-            .filter(node -> node.cluster().equals(own.cluster()))
+        self.roster(),
+        Stream.concat(Stream.of(self), others.stream())
+            .filter(node -> node.cluster().equals(self.cluster()))
             .toList());
   }
 
@@ -74,10 +74,10 @@ public record Majority(Roster roster, List<Presence> nodes) {
   }
 
   /// The voters that have applied another log than this node, if they are a majority.
-  public List<String> contradicting(Presence own) {
+  public List<String> contradicting(Presence self) {
     List<String> names =
-        votersExcept(own.node())
-            .filter(node -> node.health().contradicts(own.health()))
+        votersExcept(self.node())
+            .filter(node -> node.health().contradicts(self.health()))
             .map(Presence::node)
             .sorted()
             .toList();

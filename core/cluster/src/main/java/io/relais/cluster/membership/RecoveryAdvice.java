@@ -29,12 +29,12 @@ public final class RecoveryAdvice {
   private final Set<String> silent;
   private final List<Copy> copies = new ArrayList<>(); // the newest first
 
-  public RecoveryAdvice(Membership membership, Copy own, Collection<Presence> others) {
+  public RecoveryAdvice(Membership membership, Copy localCopy, Collection<Presence> others) {
     voters = membership.roster().voters();
     silent = new TreeSet<>(membership.roster().names());
-    silent.remove(own.node);
+    silent.remove(localCopy.node);
     others.forEach(other -> silent.remove(other.node()));
-    copies.add(own);
+    copies.add(localCopy);
     others.stream().filter(membership::includes).map(Copy::of).forEach(copies::add);
     copies.sort(Comparator.comparingLong(Copy::lastEntry).reversed().thenComparing(Copy::node));
   }

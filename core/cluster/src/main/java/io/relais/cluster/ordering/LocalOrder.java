@@ -47,22 +47,22 @@ public final class LocalOrder implements Order {
   private final List<Request> unsynced = new ArrayList<>(); // to be answered with the next sync
 
   /// Also releases the sessions that had a connection when the node last stopped.
-  public LocalOrder(String node, NodeState own, Requests requests, long reserveBytes) {
-    long opening = own.clock.nanos();
-    own.resumeTime(0);
-    this.own = own;
-    this.state = own.state;
+  public LocalOrder(String node, NodeState nodeState, Requests requests, long reserveBytes) {
+    long opening = nodeState.clock.nanos();
+    nodeState.resumeTime(0);
+    this.own = nodeState;
+    this.state = nodeState.state;
     this.requests = requests;
-    this.syncSchedule = own.syncSchedule;
-    this.space = new DiskSpace(own.tables, reserveBytes);
-    this.reclaimer = new SpaceReclaimer(own.tables, state);
+    this.syncSchedule = nodeState.syncSchedule;
+    this.space = new DiskSpace(nodeState.tables, reserveBytes);
+    this.reclaimer = new SpaceReclaimer(nodeState.tables, state);
     this.incarnation = state.incarnation(node) + 1;
-    state.beginBatch(own.clock.millis());
+    state.beginBatch(nodeState.clock.millis());
     apply(new Command.NodeUp(node, incarnation));
     if (Generation.isUnused(state)) {
       apply(Generation.storeNewest());
     }
-    state.commit(own.clock.millis());
+    state.commit(nodeState.clock.millis());
     disownAll(node);
     StateSizes restored = state.sizes();
     if (restored.sessions() > 0 || restored.retainedMessages() > 0) {
@@ -74,7 +74,7 @@ public final class LocalOrder implements Order {
           restored.queuedMessages(),
           restored.retainedMessages(),
           restored.delayedMessages(),
-          (own.clock.nanos() - opening) / 1_000_000);
+          (nodeState.clock.nanos() - opening) / 1_000_000);
     }
   }
 

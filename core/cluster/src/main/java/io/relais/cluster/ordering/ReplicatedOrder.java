@@ -432,7 +432,8 @@ public final class ReplicatedOrder implements Order {
 
   private boolean reachesMajority(Set<String> present) {
     Set<String> voters = log.status().voters();
-    return 2 * voters.stream().filter(one -> one.equals(node) || present.contains(one)).count()
+    return 2
+            * voters.stream().filter(voter -> voter.equals(node) || present.contains(voter)).count()
         > voters.size();
   }
 
@@ -533,9 +534,9 @@ public final class ReplicatedOrder implements Order {
       isAwaited |= request.isAwaited() || request instanceof Read<?>;
     }
     if (!needsEntry) { // questions only
-      List<Request> questions = new ArrayList<>(gathered);
+      List<Request> reads = new ArrayList<>(gathered);
       gathered.clear();
-      answer(questions);
+      answer(reads);
       return true;
     }
     if (isAwaited && (now || !holdsBack())) {
@@ -551,8 +552,8 @@ public final class ReplicatedOrder implements Order {
     return slow.holdsBack(clock.nanos() - madeNanos)
         && gathered.stream()
             .anyMatch(
-                one ->
-                    one instanceof Submission submission
+                request ->
+                    request instanceof Submission submission
                         && submission.bytes() > 0
                         && !(submission.command instanceof Command.Claim));
   }
@@ -582,25 +583,25 @@ public final class ReplicatedOrder implements Order {
     return true;
   }
 
-  private void answer(List<Request> questions) {
-    requests.ask(questions, state);
-    requests.onApplied(questions);
-    requests.answer(questions);
+  private void answer(List<Request> reads) {
+    requests.ask(reads, state);
+    requests.onApplied(reads);
+    requests.answer(reads);
   }
 
   /// Sends one entry of a reasonable size. The other commands wait for the next one.
   private void sendSome() {
     ByteWriter entry = beginEntry();
-    List<Request> some = new ArrayList<>(gathered.size());
+    List<Request> included = new ArrayList<>(gathered.size());
     boolean isFullElsewhere = isDiskFullElsewhere();
     while (!gathered.isEmpty() && entry.length() < NodeState.BATCH_BYTES) {
       Request next = gathered.remove();
       if (next instanceof Submission submission) {
         submission.refused = !add(submission, entry, isFullElsewhere);
       }
-      some.add(next);
+      included.add(next);
     }
-    send(entry, some);
+    send(entry, included);
   }
 
   /// This is the last moment to refuse a command: what is in the log, all nodes must apply.
@@ -798,10 +799,10 @@ public final class ReplicatedOrder implements Order {
       own.effects.publishedElsewhere(
           state.position(),
           append.message(),
-          served.stream().filter(one -> one.node().equals(node)).map(Served::group).toList(),
+          served.stream().filter(choice -> choice.node().equals(node)).map(Served::group).toList(),
           group ->
               !queued.contains(group)
-                  && served.stream().noneMatch(one -> one.group().equals(group)));
+                  && served.stream().noneMatch(choice -> choice.group().equals(group)));
     } else if (!served.isEmpty()) {
       own.effects.entrusted(state.position(), append.message(), served);
     }

@@ -100,20 +100,20 @@ public final class Requests {
   public void gather(Collection<Request> into, long bytesMax) {
     long bytes = 0;
     while (bytes < bytesMax) {
-      List<Request> some = arrived.poll();
-      if (some == null) {
+      List<Request> batch = arrived.poll();
+      if (batch == null) {
         return;
       }
-      into.addAll(some);
-      for (Request request : some) {
+      into.addAll(batch);
+      for (Request request : batch) {
         bytes += request.bytes();
       }
     }
   }
 
   /// Runs the reads among the requests, unless they must wait for [#answerDeferred].
-  void ask(Iterable<Request> some, State state) {
-    for (Request request : some) {
+  void ask(Iterable<Request> requests, State state) {
+    for (Request request : requests) {
       if (request instanceof Read<?> read) {
         request.isDeferred = read.size != null && pages.defers(read);
         if (!request.isDeferred) {
@@ -146,7 +146,8 @@ public final class Requests {
     long bytes = 0;
     long offered = 0;
     for (Request request : requests) {
-      if (request instanceof Submission one && one.command instanceof Command.RecordMessage) {
+      if (request instanceof Submission submission
+          && submission.command instanceof Command.RecordMessage) {
         offered += request.bytes();
       } else {
         count++;
@@ -295,10 +296,11 @@ public final class Requests {
         case Command.Append append -> append.message().bytes();
         case Command.RecordMessage recorded -> recorded.message().bytes();
         case Command.AdvanceReplay replay ->
-            replay.messages().stream().mapToInt(one -> one.message().bytes()).sum();
-        case Command.Republish made -> made.messages().stream().mapToInt(Message::bytes).sum();
+            replay.messages().stream().mapToInt(replayed -> replayed.message().bytes()).sum();
+        case Command.Republish republish ->
+            republish.messages().stream().mapToInt(Message::bytes).sum();
         case Command.AddToStream added -> added.message().bytes();
-        case Command.QueueFor one -> one.message().bytes();
+        case Command.QueueFor queueFor -> queueFor.message().bytes();
         case Command.KeepBirth birth -> birth.certificate().bytes() + birth.metrics().length();
         case Command.Delay delay -> delay.message().bytes();
         case Command.Claim claim -> claim.will() == null ? 0 : claim.will().message().bytes();
@@ -321,11 +323,11 @@ public final class Requests {
     private Read(
         LoopLane lane,
         boolean isImmediate,
-        Function<? super State, T> question,
+        Function<? super State, T> query,
         Consumer<T> listener) {
       super(lane);
       this.isImmediate = isImmediate;
-      this.question = question;
+      this.question = query;
       this.listener = listener;
     }
 
@@ -488,16 +490,13 @@ public final class Requests {
 
     /// Waits for the commands in flight, so that a node that is behind returns no old values.
     private <T> void readRetainedPage(
-        Function<State, T> question, ToLongFunction<T> size, Consumer<T> answer) {
-      readPage(false, question, size, answer);
+        Function<State, T> query, ToLongFunction<T> size, Consumer<T> answer) {
+      readPage(false, query, size, answer);
     }
 
     private <T> void readPage(
-        boolean isImmediate,
-        Function<State, T> question,
-        ToLongFunction<T> size,
-        Consumer<T> answer) {
-      var read = new Read<>(this, isImmediate, question, answer);
+        boolean isImmediate, Function<State, T> query, ToLongFunction<T> size, Consumer<T> answer) {
+      var read = new Read<>(this, isImmediate, query, answer);
       read.size = size;
       gathered.add(read);
     }
@@ -510,13 +509,13 @@ public final class Requests {
     }
 
     @Override
-    public <T> void look(Function<KeptState, T> question, Consumer<T> answer) {
-      gathered.add(new Read<>(this, false, question, answer));
+    public <T> void look(Function<KeptState, T> query, Consumer<T> answer) {
+      gathered.add(new Read<>(this, false, query, answer));
     }
 
     @Override
-    public <T> void lookNow(Function<KeptState, T> question, Consumer<T> answer) {
-      gathered.add(new Read<>(this, true, question, answer));
+    public <T> void lookNow(Function<KeptState, T> query, Consumer<T> answer) {
+      gathered.add(new Read<>(this, true, query, answer));
     }
 
     @Override

@@ -75,19 +75,19 @@ public final class AddressClaims {
 
   /// Checks whether another process answers at the address that the roster has for this node. This
   /// also finds the original of a clone whose settings are unchanged.
-  public void checkOwnSeat(Presence own) {
-    Roster.Seat seat = own.roster().seats().get(own.node());
-    if (seat != null && hasDuplicateAt(seat.address(), Claimant.of(own))) {
+  public void checkOwnSeat(Presence self) {
+    Roster.Seat seat = self.roster().seats().get(self.node());
+    if (seat != null && hasDuplicateAt(seat.address(), Claimant.of(self))) {
       original = Roster.written(seat.address());
     }
   }
 
   private boolean hasDuplicateAt(InetSocketAddress address, Claimant claimant) {
     try {
-      Claimant there = Claimant.of(probe.at(address));
-      return there.cluster.equals(claimant.cluster)
-          && there.node.equals(claimant.node)
-          && there.process != claimant.process;
+      Claimant occupant = Claimant.of(probe.at(address));
+      return occupant.cluster.equals(claimant.cluster)
+          && occupant.node.equals(claimant.node)
+          && occupant.process != claimant.process;
     } catch (IOException e) {
       LOG.debug("{} is not responding at {}: {}", claimant.node, address, e.toString());
       return false;
@@ -100,12 +100,12 @@ public final class AddressClaims {
     return seat != null && !seat.isAt(address);
   }
 
-  /// @param answer the result of [#judge] on the other node
-  public void onAnswer(String other, String answer) {
-    if (answer.isEmpty()) {
+  /// @param response the result of [#judge] on the other node
+  public void onAnswer(String other, String response) {
+    if (response.isEmpty()) {
       acceptedBy.add(other);
     } else {
-      original = answer;
+      original = response;
     }
   }
 

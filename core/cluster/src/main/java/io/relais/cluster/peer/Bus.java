@@ -55,12 +55,12 @@ public interface Bus {
   /// Asks another node. Any thread that may wait for a few seconds.
   ///
   /// @throws IOException if the node does not answer
-  default byte[] ask(String node, byte[] question) throws IOException {
+  default byte[] ask(String node, byte[] request) throws IOException {
     throw new IOException(node + " does not accept requests");
   }
 
   /// Answers the questions of other nodes from now on, each on its own thread.
-  default void answerBy(UnaryOperator<byte[]> answers) {}
+  default void answerBy(UnaryOperator<byte[]> handler) {}
 
   void close();
 }

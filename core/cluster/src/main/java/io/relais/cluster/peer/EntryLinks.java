@@ -67,14 +67,14 @@ final class EntryLinks {
   Receipt send(String leader, byte[] entry) {
     sending.lock();
     try {
-      boolean answers = peers.knows(leader, Request.ANSWERED_ENTRY);
+      boolean hasReceipts = peers.knows(leader, Request.ANSWERED_ENTRY);
       Open open = links.get(leader);
-      if (open == null || answers && !open.isAnswered) {
+      if (open == null || hasReceipts && !open.isAnswered) {
         close(leader);
         open =
             new Open(
-                peers.openWatched(leader, answers ? Request.ANSWERED_ENTRY : Request.ENTRY),
-                answers);
+                peers.openWatched(leader, hasReceipts ? Request.ANSWERED_ENTRY : Request.ENTRY),
+                hasReceipts);
         links.put(leader, open);
       }
       if (proven != null && !proven.equals(open)) {
@@ -107,11 +107,11 @@ final class EntryLinks {
   }
 
   private static Receipt receipt(Link link) throws IOException {
-    int answer;
+    int response;
     do {
-      answer = link.in.readUnsignedByte();
-    } while (answer == READING);
-    return answer == TAKEN ? Receipt.TAKEN : Receipt.REFUSED;
+      response = link.in.readUnsignedByte();
+    } while (response == READING);
+    return response == TAKEN ? Receipt.TAKEN : Receipt.REFUSED;
   }
 
   /// The other end. It runs until the connection ends.
@@ -132,8 +132,8 @@ final class EntryLinks {
     return link.readFully(link.readLength(ENTRY_BYTES_MAX), () -> answer(link, READING));
   }
 
-  private static void answer(Link link, int answer) throws IOException {
-    link.out.writeByte(answer);
+  private static void answer(Link link, int response) throws IOException {
+    link.out.writeByte(response);
     link.out.flush();
   }
 

@@ -36,7 +36,7 @@ public record Health(
   /// Whether the two nodes have applied different logs.
   public boolean contradicts(Health other) {
     return milestones.stream()
-        .anyMatch(own -> other.milestones.stream().anyMatch(own::contradicts));
+        .anyMatch(milestone -> other.milestones.stream().anyMatch(milestone::contradicts));
   }
 
   void write(DataOutputStream out) throws IOException {

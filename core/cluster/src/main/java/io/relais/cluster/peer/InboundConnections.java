@@ -19,12 +19,12 @@ final class InboundConnections implements AutoCloseable {
   private final Map<Socket, String> kinds = new LinkedHashMap<>(); // the oldest first
 
   /// Adds a connection, or changes its kind.
-  synchronized void enter(Socket socket, String kind, int most) {
+  synchronized void enter(Socket socket, String kind, int maxConnections) {
     kinds.remove(socket);
     kinds.put(socket, kind);
-    List<Socket> same = all(kind);
-    if (same.size() > most) {
-      leave(same.getFirst());
+    List<Socket> sameKind = all(kind);
+    if (sameKind.size() > maxConnections) {
+      leave(sameKind.getFirst());
     }
   }
 
@@ -34,7 +34,7 @@ final class InboundConnections implements AutoCloseable {
   }
 
   private List<Socket> all(String kind) {
-    return kinds.keySet().stream().filter(one -> kind.equals(kinds.get(one))).toList();
+    return kinds.keySet().stream().filter(socket -> kind.equals(kinds.get(socket))).toList();
   }
 
   /// Closes a connection.

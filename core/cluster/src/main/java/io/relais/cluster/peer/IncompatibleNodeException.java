@@ -12,12 +12,12 @@ final class IncompatibleNodeException extends IOException {
   }
 
   /// @param node its name or address
-  static void check(String node, ClusterFormats other, ClusterFormats own)
+  static void check(String node, ClusterFormats other, ClusterFormats local)
       throws IncompatibleNodeException {
-    if (!own.worksWith(other)) {
+    if (!local.worksWith(other)) {
       throw new IncompatibleNodeException(
           "The node '%s' runs an incompatible version of Relais. It %s. This node %s. Go back to the version that the cluster runs, then upgrade all nodes one version at a time"
-              .formatted(node, other, own));
+              .formatted(node, other, local));
     }
   }
 }

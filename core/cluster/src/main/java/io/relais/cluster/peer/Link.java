@@ -92,14 +92,14 @@ final class Link {
   }
 
   /// Reads a length, and as many bytes. A length alone takes little memory.
-  byte[] read(int most) throws IOException {
-    return readFully(readLength(most));
+  byte[] read(int maxBytes) throws IOException {
+    return readFully(readLength(maxBytes));
   }
 
-  int readLength(int most) throws IOException {
+  int readLength(int maxBytes) throws IOException {
     int length = in.readInt();
-    if (length < 0 || length > most) {
-      throw new IOException("Got " + length + " bytes, but the limit is " + most);
+    if (length < 0 || length > maxBytes) {
+      throw new IOException("Got " + length + " bytes, but the limit is " + maxBytes);
     }
     return length;
   }

@@ -63,7 +63,7 @@ final class LinkBus implements Bus {
     default void onBroken(String node) {}
 
     /// For one question.
-    byte[] ask(String node, byte[] question) throws IOException;
+    byte[] ask(String node, byte[] request) throws IOException;
   }
 
   private final String own;
@@ -72,11 +72,11 @@ final class LinkBus implements Bus {
   private final Map<String, Other> others = new ConcurrentHashMap<>();
   private volatile Set<String> nodes = Set.of();
   private volatile @Nullable Receiver receiver;
-  private volatile UnaryOperator<byte[]> answers = question -> new byte[0];
+  private volatile UnaryOperator<byte[]> answers = request -> new byte[0];
   private volatile boolean closed;
 
-  LinkBus(String own, Dialer dialer) {
-    this.own = own;
+  LinkBus(String localNode, Dialer dialer) {
+    this.own = localNode;
     this.dialer = dialer;
   }
 
@@ -106,8 +106,8 @@ final class LinkBus implements Bus {
   }
 
   @Override
-  public synchronized void start(Receiver to) {
-    receiver = to;
+  public synchronized void start(Receiver frameReceiver) {
+    receiver = frameReceiver;
     setNodes(nodes);
   }
 
@@ -140,9 +140,9 @@ final class LinkBus implements Bus {
 
   /// Uses a connection until it breaks.
   void serve(String node, Link link) throws IOException {
-    Receiver to = receiver;
+    Receiver frameReceiver = receiver;
     Other other = others.get(node);
-    if (to == null || other == null) {
+    if (frameReceiver == null || other == null) {
       link.socket.close();
       return;
     }
@@ -159,10 +159,10 @@ final class LinkBus implements Bus {
           Thread.ofPlatform().daemon().name("relais-bus-to-" + node).start(() -> write(waiting));
       LOG.debug("The link to {} is open", node);
       try {
-        to.opened(node);
+        frameReceiver.opened(node);
         waiting.frames.add(SIGN_OF_LIFE); // the first one ends the greeting
         waiting.bytesMax = waiting.bytes.get() + BEHIND_BYTES_MAX;
-        Link.readPromptly("relais-bus-from-" + node, () -> read(node, waiting, to));
+        Link.readPromptly("relais-bus-from-" + node, () -> read(node, waiting, frameReceiver));
       } catch (IOException e) {
         LOG.debug("The link to {} has broken: {}", node, e.toString());
       } catch (RuntimeException e) { // must not keep the nodes apart for good
@@ -172,18 +172,19 @@ final class LinkBus implements Bus {
         close(link); // an interrupt ends no blocked write, and closing TLS would wait for that
         writer.interrupt();
         dialer.onBroken(node);
-        to.closed(node);
+        frameReceiver.closed(node);
       }
     } finally {
       other.inUse.unlock();
     }
   }
 
-  private static void read(String node, Waiting waiting, Receiver to) throws IOException {
+  private static void read(String node, Waiting waiting, Receiver frameReceiver)
+      throws IOException {
     while (true) {
       byte[] frame = waiting.link.read(FRAME_BYTES_MAX);
       if (frame.length > 0) {
-        to.received(node, frame);
+        frameReceiver.received(node, frame);
       } else { // a sign of life
         waiting.greeted = true;
       }
@@ -239,17 +240,17 @@ final class LinkBus implements Bus {
   }
 
   @Override
-  public byte[] ask(String node, byte[] question) throws IOException {
-    return dialer.ask(node, question);
+  public byte[] ask(String node, byte[] request) throws IOException {
+    return dialer.ask(node, request);
   }
 
   @Override
-  public void answerBy(UnaryOperator<byte[]> by) {
-    answers = by;
+  public void answerBy(UnaryOperator<byte[]> handler) {
+    answers = handler;
   }
 
-  byte[] answer(byte[] question) {
-    return answers.apply(question);
+  byte[] answer(byte[] request) {
+    return answers.apply(request);
   }
 
   @Override

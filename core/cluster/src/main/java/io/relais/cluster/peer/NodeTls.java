@@ -25,7 +25,7 @@ import javax.security.auth.x500.X500Principal;
 public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
   private static final String[] VERSIONS = {"TLSv1.3"};
   private static final Comparator<X509Certificate> BY_END =
-      Comparator.comparing(one -> one.getNotAfter().toInstant());
+      Comparator.comparing(certificate -> certificate.getNotAfter().toInstant());
 
   /// Of the certificates that this node shows and the authority behind them, the one that ends
   /// first.
@@ -34,7 +34,7 @@ public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trus
     X500Principal issuer = chain.getLast().getIssuerX500Principal();
     // While the authority changes, two of them can have the same name.
     Stream.of(trust.getAcceptedIssuers())
-        .filter(one -> one.getSubjectX500Principal().equals(issuer))
+        .filter(issuerCertificate -> issuerCertificate.getSubjectX500Principal().equals(issuer))
         .max(BY_END)
         .ifPresent(chain::add);
     return Collections.min(chain, BY_END);

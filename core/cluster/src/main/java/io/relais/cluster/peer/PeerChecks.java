@@ -33,7 +33,7 @@ public final class PeerChecks {
     /// Makes another node call [PeerChecks#onAddressClaim].
     ///
     /// @return its result. An older version has none, which counts as accepted
-    String claimAddress(Presence other, InetSocketAddress own) throws IOException;
+    String claimAddress(Presence other, InetSocketAddress localAddress) throws IOException;
 
     /// Closes the connections that lead to the former address of a member.
     void onMoved(String other);
@@ -165,8 +165,8 @@ public final class PeerChecks {
       return;
     }
     try {
-      Presence there = network.at(at);
-      if (there.node().equals(other) && isSameCluster(there)) {
+      Presence presence = network.at(at);
+      if (presence.node().equals(other) && isSameCluster(presence)) {
         found.accept(other, at);
         otherAddresses.put(other, known); // if other nodes refuse the move, the member stays there
         network.onMoved(other);
@@ -235,20 +235,20 @@ public final class PeerChecks {
   /// The log cannot tell every node about a change. A removed node gets no more entries, and one
   /// that was away may need a checkpoint from a leader that it does not know.
   private void exchangeRosters(Presence other) throws IOException {
-    Roster own = duties.presence().roster();
-    if (other.roster().version() > own.version()) {
+    Roster localRoster = duties.presence().roster();
+    if (other.roster().version() > localRoster.version()) {
       duties.onRoster(other.roster());
-    } else if (other.roster().version() < own.version()) {
-      network.sendRoster(other.node(), own);
+    } else if (other.roster().version() < localRoster.version()) {
+      network.sendRoster(other.node(), localRoster);
     }
   }
 
   /// A node that has moved can store its new address only after the leader has reached it there.
   private void claimOwnAddress(Presence other) throws IOException {
-    InetSocketAddress own = address(node);
-    if (AddressClaims.isNeededBy(other, node, own)
+    InetSocketAddress localAddress = address(node);
+    if (AddressClaims.isNeededBy(other, node, localAddress)
         && Peers.Request.ADDRESS.ordinal() < other.requests()) {
-      claims.onAnswer(other.node(), network.claimAddress(other, own));
+      claims.onAnswer(other.node(), network.claimAddress(other, localAddress));
     }
   }
 

@@ -86,10 +86,10 @@ final class PeerLogLinks implements LogLinks {
   }
 
   void answer(String member, Link link) throws IOException {
-    LogLinks.Server own = server;
+    LogLinks.Server currentServer = server;
     requireActive();
-    if (own != null) {
-      Link.readPromptly("relais-log-from-" + member, () -> own.serve(track(link)));
+    if (currentServer != null) {
+      Link.readPromptly("relais-log-from-" + member, () -> currentServer.serve(track(link)));
     }
   }
 }

@@ -305,7 +305,7 @@ public final class Peers implements PeerView, AutoCloseable {
                       () ->
                           checks
                               .check(other, this::presenceAt)
-                              .ifPresent(one -> now.put(other, one))));
+                              .ifPresent(presence -> now.put(other, presence))));
     }
     return now;
   }
@@ -378,17 +378,17 @@ public final class Peers implements PeerView, AutoCloseable {
     }
 
     @Override
-    public String claimAddress(Presence other, InetSocketAddress own) throws IOException {
+    public String claimAddress(Presence other, InetSocketAddress localAddress) throws IOException {
       Link link = open(other.node(), Request.ADDRESS);
       try (link.socket) {
-        link.out.writeUTF(own.getHostString());
-        link.out.writeShort(own.getPort());
-        boolean answers = other.health().isKnown();
-        if (answers) {
+        link.out.writeUTF(localAddress.getHostString());
+        link.out.writeShort(localAddress.getPort());
+        boolean responds = other.health().isKnown();
+        if (responds) {
           link.out.writeLong(duties.presence().health().process());
         }
         link.out.flush();
-        return answers ? link.in.readUTF() : "";
+        return responds ? link.in.readUTF() : "";
       }
     }
 
@@ -474,11 +474,11 @@ public final class Peers implements PeerView, AutoCloseable {
     }
 
     @Override
-    public byte[] ask(String other, byte[] question) throws IOException {
+    public byte[] ask(String other, byte[] payload) throws IOException {
       Link link = open(other, Request.QUESTION);
       try (link.socket) {
         link.socket.setSoTimeout(ANSWER_MILLIS);
-        write(question, link.out);
+        write(payload, link.out);
         return link.read(ANSWER_BYTES_MAX);
       }
     }
@@ -527,8 +527,8 @@ public final class Peers implements PeerView, AutoCloseable {
   // ---- answering requests
 
   /// Sets the answer to [#about] for the other nodes.
-  public void tellAbout(Supplier<String> own) {
-    about = own;
+  public void tellAbout(Supplier<String> description) {
+    about = description;
   }
 
   private void accept() {

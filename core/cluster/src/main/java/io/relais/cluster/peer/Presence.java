@@ -62,7 +62,7 @@ public record Presence(
   /// The names of those without data, sorted.
   public static List<String> empty(Collection<Presence> nodes) {
     return nodes.stream()
-        .filter(one -> one.standing == Standing.EMPTY)
+        .filter(presence -> presence.standing == Standing.EMPTY)
         .map(Presence::node)
         .sorted()
         .toList();

@@ -36,7 +36,7 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
   ///
   /// @param empty the members that have none
   public boolean isLostWith(Collection<String> empty) {
-    return 2 * voters().stream().filter(one -> !empty.contains(one)).count() <= voters().size();
+    return 2 * voters().stream().filter(voter -> !empty.contains(voter)).count() <= voters().size();
   }
 
   /// It has the oldest format, so that a node without data can talk to any cluster.

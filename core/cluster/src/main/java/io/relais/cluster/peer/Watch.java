@@ -38,8 +38,8 @@ final class Watch implements AutoCloseable {
     try {
       link.out.writeByte(0);
       link.out.flush();
-      byte[] answer = link.read(ANSWER_BYTES_MAX);
-      return Presence.read(new DataInputStream(new ByteArrayInputStream(answer)));
+      byte[] response = link.read(ANSWER_BYTES_MAX);
+      return Presence.read(new DataInputStream(new ByteArrayInputStream(response)));
     } catch (SocketTimeoutException e) {
       close();
       throw e;
@@ -51,11 +51,11 @@ final class Watch implements AutoCloseable {
   }
 
   /// The other end. An answer has a length, because later versions may add fields.
-  static void answer(Link link, Supplier<Presence> own) throws IOException {
+  static void answer(Link link, Supplier<Presence> localPresence) throws IOException {
     for (int i = 0; i < ANSWERS_MAX && link.in.read() >= 0; i++) {
-      var answer = new ByteArrayOutputStream();
-      own.get().write(new DataOutputStream(answer));
-      Peers.write(answer.toByteArray(), link.out);
+      var response = new ByteArrayOutputStream();
+      localPresence.get().write(new DataOutputStream(response));
+      Peers.write(response.toByteArray(), link.out);
     }
   }
 

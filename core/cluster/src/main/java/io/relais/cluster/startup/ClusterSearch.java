@@ -125,11 +125,11 @@ public final class ClusterSearch {
 
   /// Adds the members that the configuration omits, or lists at another address.
   private void askUnlisted(Roster roster, Map<String, Presence> others) {
-    Map<String, InetSocketAddress> unasked = roster.addresses();
-    unasked.remove(settings.node());
-    unasked.keySet().removeAll(others.keySet());
-    unasked.entrySet().removeAll(settings.configured().addresses().entrySet());
-    unasked.forEach(
+    Map<String, InetSocketAddress> unqueried = roster.addresses();
+    unqueried.remove(settings.node());
+    unqueried.keySet().removeAll(others.keySet());
+    unqueried.entrySet().removeAll(settings.configured().addresses().entrySet());
+    unqueried.forEach(
         (name, address) -> {
           try {
             Presence other = peers.presenceAt(address);
@@ -144,9 +144,9 @@ public final class ClusterSearch {
 
   /// Checks the configured nodes that the data of this node does not know. If they are another
   /// cluster, the data directory is probably the wrong one.
-  public void requireNoOtherCluster(Membership own) throws IOException {
+  public void requireNoOtherCluster(Membership membership) throws IOException {
     Map<String, InetSocketAddress> unknown = new TreeMap<>(settings.configured().addresses());
-    unknown.keySet().removeAll(own.roster().names());
+    unknown.keySet().removeAll(membership.roster().names());
     for (InetSocketAddress address : unknown.values()) {
       Presence other;
       try {
@@ -156,7 +156,7 @@ public final class ClusterSearch {
         continue;
       }
       if (other.standing() == Standing.MEMBER
-          && !other.cluster().equals(own.cluster().toString())) {
+          && !other.cluster().equals(membership.cluster().toString())) {
         throw new IOException(
             "The data directory %s belongs to a different cluster than node '%s'. To join that node's cluster, move the data directory away. Otherwise, delete that node from cluster.members"
                 .formatted(settings.data().toAbsolutePath().normalize(), other.node()));
@@ -177,8 +177,8 @@ public final class ClusterSearch {
       silent.add("the DNS name " + name.getHostString());
       return;
     }
-    for (InetAddress one : Arrays.copyOf(all, Math.min(all.length, DISCOVERED_MAX))) {
-      String host = one.getHostAddress();
+    for (InetAddress address : Arrays.copyOf(all, Math.min(all.length, DISCOVERED_MAX))) {
+      String host = address.getHostAddress();
       try {
         Presence other = peers.presenceAt(InetSocketAddress.createUnresolved(host, name.getPort()));
         if (!other.node().equals(settings.node())) {

@@ -64,12 +64,12 @@ public final class DataInspection {
   public static Verdict inspect(Path data, Engines engines, boolean hasExternalLog) {
     var inspection = new DataInspection(data, engines.tables());
     inspection.inspectIdentity();
-    Membership own = inspection.membership;
-    if (own == null && inspection.kind == Kind.INTACT && !hasExternalLog) {
+    Membership stored = inspection.membership;
+    if (stored == null && inspection.kind == Kind.INTACT && !hasExternalLog) {
       inspection.passes(Kind.UNUSABLE, inspection::checkNoCheckpointOfMember);
-    } else if (own != null
-        && own.phase() != Phase.JOINING) { // a joining node does not use its files
-      inspection.passes(Kind.UNUSABLE, () -> inspection.inspectMember(own, engines));
+    } else if (stored != null
+        && stored.phase() != Phase.JOINING) { // a joining node does not use its files
+      inspection.passes(Kind.UNUSABLE, () -> inspection.inspectMember(stored, engines));
     }
     return inspection.verdict();
   }
@@ -185,13 +185,13 @@ public final class DataInspection {
 
   // ---- a member
 
-  private void inspectMember(Membership own, Engines engines) throws IOException {
+  private void inspectMember(Membership stored, Engines engines) throws IOException {
     var files = new NodeFiles(data, engines);
-    boolean hasLog = own.logType().equals(Presence.OWN_LOG);
-    Consensus.StoredLog log = engines.consensus().stored(files.logFolder, own.cluster());
+    boolean hasLog = stored.logType().equals(Presence.OWN_LOG);
+    Consensus.StoredLog log = engines.consensus().stored(files.logFolder, stored.cluster());
     AppliedMark.Left applied = AppliedMark.read(files.logFolder);
     lastEntry = Math.max(applied.last().entry().index(), files.checkpoints.newest().index());
-    if (own.phase() == Phase.DIFFERING) {
+    if (stored.phase() == Phase.DIFFERING) {
       onFailure(Kind.WITNESS, "An earlier run has found that the data is damaged or wrong", false);
     } else {
       if (hasLog) {
@@ -204,7 +204,7 @@ public final class DataInspection {
       }
     }
     if (hasLog) {
-      passes(Kind.DAMAGED_LOG, () -> checkLog(log, files.checkpoints, own.phase()));
+      passes(Kind.DAMAGED_LOG, () -> checkLog(log, files.checkpoints, stored.phase()));
     }
   }
 

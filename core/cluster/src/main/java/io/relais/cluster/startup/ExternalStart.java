@@ -101,9 +101,9 @@ public final class ExternalStart {
   }
 
   private boolean hasOwnCheckpoint(UUID cluster) throws IOException, InterruptedException {
-    for (Position one : checkpoints.newestFirst()) {
-      if (check(cluster, one) == Finding.PRESENT) {
-        checkpoints.deleteAfter(one);
+    for (Position checkpoint : checkpoints.newestFirst()) {
+      if (check(cluster, checkpoint) == Finding.PRESENT) {
+        checkpoints.deleteAfter(checkpoint);
         return true;
       }
     }
@@ -142,10 +142,10 @@ public final class ExternalStart {
   }
 
   /// Asks until the server answers.
-  private <T> T ask(Question<T> question) throws InterruptedException {
+  private <T> T ask(Question<T> request) throws InterruptedException {
     while (true) {
       try {
-        return question.ask();
+        return request.ask();
       } catch (IOException e) {
         waitsFor = "Waiting for the cluster's log: " + e.getMessage();
       }

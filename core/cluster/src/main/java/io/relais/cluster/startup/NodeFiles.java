@@ -79,12 +79,12 @@ public final class NodeFiles {
   }
 
   /// Opens the state. It ends with the newest checkpoint, after which the log continues.
-  public EntryApplier open(Membership own, Clock clock) throws IOException {
+  public EntryApplier open(Membership membership, Clock clock) throws IOException {
     useDownloaded();
     // An external log can lose entries, so only a checkpoint that it has confirmed counts.
-    boolean hasLog = own.logType().equals(Presence.OWN_LOG);
-    AppliedMark.Left left = AppliedMark.read(logFolder);
-    Opened opened = hasLog ? openIfCurrent(tables, left) : null;
+    boolean hasLog = membership.logType().equals(Presence.OWN_LOG);
+    AppliedMark.Left lastRun = AppliedMark.read(logFolder);
+    Opened opened = hasLog ? openIfCurrent(tables, lastRun) : null;
     if (opened == null) {
       // Otherwise, a crash during the replacement would look like damage at the next start.
       AppliedMark.delete(logFolder);
@@ -93,9 +93,10 @@ public final class NodeFiles {
     var mark = new AppliedMark(logFolder);
     try {
       var applier =
-          new EntryApplier(new NodeState(opened.tables, clock), opened.at, mark, left.unfinished());
+          new EntryApplier(
+              new NodeState(opened.tables, clock), opened.at, mark, lastRun.unfinished());
       if (hasLog) {
-        var files = engines.consensus().stored(logFolder, own.cluster());
+        var files = engines.consensus().stored(logFolder, membership.cluster());
         files.read(opened.at.index(), files.committed(), applier::replay);
       }
       if (applier.last().index() > checkpoints.newest().index()) {
@@ -111,14 +112,14 @@ public final class NodeFiles {
 
   /// @param folder has the tables of this node, or a copy of them
   /// @return null unless it is known where they end, and that is not before the newest checkpoint
-  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left left) throws IOException {
-    if (left.equals(AppliedMark.Left.NOTHING)) {
+  @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left lastRun) throws IOException {
+    if (lastRun.equals(AppliedMark.Left.NOTHING)) {
       return null;
     }
     Tables found = engines.openTables(folder);
     Position at = null;
     try {
-      at = endOf(found, left);
+      at = endOf(found, lastRun);
       return at == null ? null : new Opened(found, at);
     } finally {
       if (at == null) {
@@ -128,8 +129,8 @@ public final class NodeFiles {
   }
 
   /// The last entry in these tables. Null if it is unknown, or before the newest checkpoint.
-  @Nullable Position endOf(Tables found, AppliedMark.Left left) {
-    Position at = left.entryAt(State.positionIn(found));
+  @Nullable Position endOf(Tables found, AppliedMark.Left lastRun) {
+    Position at = lastRun.entryAt(State.positionIn(found));
     return at != null && at.index() >= checkpoints.newest().index() ? at : null;
   }
 
@@ -193,11 +194,11 @@ public final class NodeFiles {
       DataDirectory.delete(beforeRepair);
     } else {
       // Under another name, so that this node does not count as damaged at each start.
-      Path kept = beforeRepair.resolveSibling("cluster-" + former.cluster());
-      Files.move(beforeRepair, kept, StandardCopyOption.ATOMIC_MOVE);
+      Path archive = beforeRepair.resolveSibling("cluster-" + former.cluster());
+      Files.move(beforeRepair, archive, StandardCopyOption.ATOMIC_MOVE);
       LOG.warn(
           "{} contains this node's data from an earlier cluster. Delete it when you no longer need it",
-          kept);
+          archive);
     }
   }
 

@@ -67,12 +67,13 @@ public final class Recovery {
   private final List<String> notes = new ArrayList<>();
   private long entries;
 
-  private Recovery(Path data, Membership own, Set<Long> skipped, Engines engines, Clock clock)
+  private Recovery(
+      Path data, Membership membership, Set<Long> skipped, Engines engines, Clock clock)
       throws IOException {
     this.clock = clock;
     this.data = data;
     this.work = data.resolve(UNFINISHED);
-    this.own = own;
+    this.own = membership;
     this.old = new NodeFiles(data, engines);
     this.engines = engines;
     this.toSkip = new TreeSet<>(skipped);
@@ -84,15 +85,16 @@ public final class Recovery {
   public static Result run(Path data, @Nullable Target target, Set<Long> skipped, Engines engines)
       throws IOException {
     finish(data);
-    Membership own = new MembershipFiles(data).read();
-    if (own == null) {
+    Membership membership = new MembershipFiles(data).read();
+    if (membership == null) {
       throw new IOException(
           "The data directory %s does not belong to a cluster, so there is nothing to recover. A node can start with it as it is"
               .formatted(data.toAbsolutePath().normalize()));
     }
-    var recovery = new Recovery(data, own, skipped, engines, Clock.SYSTEM);
+    var recovery = new Recovery(data, membership, skipped, engines, Clock.SYSTEM);
     try {
-      return recovery.run(target == null ? new Target(own.node(), own.roster()) : target);
+      return recovery.run(
+          target == null ? new Target(membership.node(), membership.roster()) : target);
     } catch (StoreException e) {
       throw new IOException(
           "The data of this node cannot be recovered: %s. Nothing was changed. Try another node, or restore a backup"
@@ -158,12 +160,12 @@ public final class Recovery {
     }
     PrivateFiles.syncAll(tables);
     DataDirectory.raiseFormat(data);
-    Path kept = Files.createTempDirectory(data, KEPT + "-" + TIME.format(clock.instant()) + "-");
-    PrivateFiles.write(work.resolve(KEPT), kept.getFileName().toString());
+    Path archive = Files.createTempDirectory(data, KEPT + "-" + TIME.format(clock.instant()) + "-");
+    PrivateFiles.write(work.resolve(KEPT), archive.getFileName().toString());
     Files.move(work, data.resolve(FINISHED), ATOMIC_MOVE);
     PrivateFiles.sync(data);
     finish(data);
-    return new Result(target, entries, lastEntry, List.copyOf(notes), kept);
+    return new Result(target, entries, lastEntry, List.copyOf(notes), archive);
   }
 
   /// The configuration of a cluster's first node often lists only that node.
@@ -280,10 +282,10 @@ public final class Recovery {
     }
     for (String name : List.of(NodeFiles.TABLES, NodeFiles.CHECKPOINTS, NodeFiles.LOG_FOLDER)) {
       if (Files.exists(result.resolve(name))) {
-        Path kept = data.resolve(Files.readString(result.resolve(KEPT))).resolve(name);
-        if (Files.exists(data.resolve(name)) && !Files.exists(kept)) {
-          Files.move(data.resolve(name), kept, ATOMIC_MOVE);
-          PrivateFiles.sync(kept.resolveSibling("."));
+        Path archived = data.resolve(Files.readString(result.resolve(KEPT))).resolve(name);
+        if (Files.exists(data.resolve(name)) && !Files.exists(archived)) {
+          Files.move(data.resolve(name), archived, ATOMIC_MOVE);
+          PrivateFiles.sync(archived.resolveSibling("."));
         }
         DataDirectory.delete(data.resolve(name)); // a start has created it again, empty
         Files.move(result.resolve(name), data.resolve(name), ATOMIC_MOVE);

@@ -74,8 +74,8 @@ public final class StartDiagnosis {
     if (2 * situation.incompatible.size() > situation.members) {
       return new IOException(situation.incompatible.values().iterator().next());
     }
-    Membership own = situation.own;
-    IOException refusal = own == null ? null : refusal(own, situation);
+    Membership membership = situation.own;
+    IOException refusal = membership == null ? null : refusal(membership, situation);
     if (refusal == null && logs.tryStart()) {
       log(situation);
     }
@@ -84,19 +84,19 @@ public final class StartDiagnosis {
 
   /// Only a cluster that has a majority counts: otherwise a single wrong node, or one that was
   /// recovered by mistake, could stop all the others.
-  private @Nullable IOException refusal(Membership own, Situation situation) {
+  private @Nullable IOException refusal(Membership membership, Situation situation) {
     Map<String, Presence> others = situation.others;
-    if (own.phase() == Phase.REMOVED) {
+    if (membership.phase() == Phase.REMOVED) {
       return new NodeRemovedException(settings.data());
     }
-    if (situation.needsCopy && own.isReplacedBy(others.values())) {
+    if (situation.needsCopy && membership.isReplacedBy(others.values())) {
       return null; // Startup joins the new cluster
     }
     for (Map.Entry<String, Presence> other : others.entrySet()) {
       Presence presence = other.getValue();
       boolean isOtherCluster =
-          presence.hasLeader() && !presence.cluster().equals(own.cluster().toString());
-      if (own.phase() == Phase.JOINING
+          presence.hasLeader() && !presence.cluster().equals(membership.cluster().toString());
+      if (membership.phase() == Phase.JOINING
           && (isOtherCluster || presence.standing() == Standing.ALONE)) {
         return new StartAgainException(
             "The node '"
@@ -104,7 +104,9 @@ public final class StartDiagnosis {
                 + "' is creating a new cluster, which this node will join");
       }
       long seen =
-          others.values().stream().filter(one -> one.cluster().equals(presence.cluster())).count();
+          others.values().stream()
+              .filter(node -> node.cluster().equals(presence.cluster()))
+              .count();
       if (isOtherCluster && (presence.isServing() || 2 * seen > presence.roster().names().size())) {
         return new IOException(otherCluster(other.getKey()));
       }
@@ -127,24 +129,24 @@ public final class StartDiagnosis {
       LOG.warn(situation.log);
       return;
     }
-    Membership own = situation.own;
-    if (own == null) {
+    Membership membership = situation.own;
+    if (membership == null) {
       LOG.info(situation.search);
       return;
     }
-    Set<String> silent = new TreeSet<>(own.roster().names());
+    Set<String> silent = new TreeSet<>(membership.roster().names());
     silent.remove(settings.node());
     silent.removeAll(situation.others.keySet());
     for (Presence other : situation.others.values()) {
       if (other.standing() == Standing.MEMBER
-          && !other.cluster().equals(own.cluster().toString())) {
+          && !other.cluster().equals(membership.cluster().toString())) {
         LOG.warn(otherCluster(other.node()));
         return;
       }
     }
     if (situation.hasLeader && !situation.needsCopy) {
       LOG.info(
-          switch (own.phase()) {
+          switch (membership.phase()) {
             case CREATING -> "Waiting for the other nodes to join";
             case MEMBER -> "Catching up with the other nodes";
             case JOINING, COPYING, DIFFERING, CLONE, REMOVED -> "Copying the cluster's data";
@@ -178,10 +180,10 @@ public final class StartDiagnosis {
     } else {
       LOG.warn("Waiting for a majority of the nodes. Not running: {}", silent);
     }
-    var advice = new RecoveryAdvice(own, situation.data, situation.others.values());
+    var advice = new RecoveryAdvice(membership, situation.data, situation.others.values());
     if (advice.isNeeded()
         && (advice.hasLostData() || clock.nanos() - startNanos > OTHERS_START_WITHIN.toNanos())
-        && own.phase() != Phase.CREATING
+        && membership.phase() != Phase.CREATING
         && situation.others.values().stream().noneMatch(Presence::isHealthy)) {
       LOG.atLevel(silent.isEmpty() ? Level.ERROR : Level.WARN).log(advice.text());
     }

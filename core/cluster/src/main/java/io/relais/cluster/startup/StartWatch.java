@@ -28,10 +28,10 @@ public final class StartWatch {
   private @Nullable IOException refusal;
 
   /// Watches the current thread.
-  public StartWatch(ClusterSettings settings, Supplier<Situation> now, Clock clock) {
+  public StartWatch(ClusterSettings settings, Supplier<Situation> situation, Clock clock) {
     this.interrupts = new Interval(clock, INTERRUPTS_EACH);
     this.diagnosis = new StartDiagnosis(settings, clock);
-    this.now = now;
+    this.now = situation;
     Threads.light()
         .name("relais-start-watch")
         .start(

@@ -87,18 +87,18 @@ public final class Startup {
         throws IOException, InterruptedException;
 
     /// @throws IOException if the configured nodes are another cluster
-    void requireNoOtherCluster(Membership own) throws IOException;
+    void requireNoOtherCluster(Membership membership) throws IOException;
 
     /// Empties the node, but keeps the files until [#onReady].
     void setDataAside() throws IOException;
 
-    void openData(Membership own) throws IOException, InterruptedException;
+    void openData(Membership membership) throws IOException, InterruptedException;
 
     /// Opens the log, to apply its entries to the open data.
-    ReplicatedLog openLog(Membership own);
+    ReplicatedLog openLog(Membership membership);
 
     /// Opens the log without the data.
-    ReplicatedLog openLogAsWitness(Membership own) throws IOException;
+    ReplicatedLog openLogAsWitness(Membership membership) throws IOException;
 
     /// Applies an entry. It may wait a few milliseconds for one.
     ///
@@ -113,7 +113,7 @@ public final class Startup {
 
     CompletableFuture<Boolean> askLeader(Change change);
 
-    void onReady(Membership own) throws IOException;
+    void onReady(Membership membership) throws IOException;
   }
 
   private final ClusterSettings settings;
@@ -215,8 +215,8 @@ public final class Startup {
   }
 
   private boolean canCopy() {
-    Membership own = members.membership();
-    return own != null && own.hasOtherCopies();
+    Membership membership = members.membership();
+    return membership != null && membership.hasOtherCopies();
   }
 
   /// For damage that the inspection has not found.
@@ -255,14 +255,14 @@ public final class Startup {
   // ---- finding the others
 
   private Step begin() throws IOException {
-    Membership own = members.membership();
-    if (own == null) {
+    Membership membership = members.membership();
+    if (membership == null) {
       return Step.SEARCH;
     }
-    if (own.phase() == Phase.JOINING) {
+    if (membership.phase() == Phase.JOINING) {
       LOG.info(
           "The data of this node is incomplete or damaged, so the node joins the cluster again");
-      former = own;
+      former = membership;
       node.setDataAside(); // first, or its tables would count as those of a single node
       members.forget();
       return Step.SEARCH;
@@ -270,7 +270,7 @@ public final class Startup {
     if (needsCopy()) {
       LOG.error("The data of this node is damaged. {}", verdict().reason());
     }
-    node.requireNoOtherCluster(own);
+    node.requireNoOtherCluster(membership);
     return meetPeers();
   }
 
@@ -303,12 +303,12 @@ public final class Startup {
       return false;
     }
     Roster roster = members.roster();
-    Health own = node.presence().health();
+    Health localHealth = node.presence().health();
     long agreeing =
         (roster.votes(settings.node()) ? 1 : 0)
             + present.values().stream()
                 .filter(other -> other.hasSameTime() && roster.votes(other.node()))
-                .filter(other -> !other.health().contradicts(own))
+                .filter(other -> !other.health().contradicts(localHealth))
                 .count();
     if (!hasVotes) { // a majority of those that run
       return 2 * agreeing > 1 + present.size() + peers.incompatible().size();
@@ -464,14 +464,14 @@ public final class Startup {
   }
 
   private Step finish() throws IOException {
-    Membership own = own();
-    if (own.phase() == Phase.COPYING
-        && !own.roster().votes(settings.node())
+    Membership membership = own();
+    if (membership.phase() == Phase.COPYING
+        && !membership.roster().votes(settings.node())
         && !hasReopenedAsListener) {
       return Step.REOPEN_AS_LISTENER;
     }
     members.enter(Phase.MEMBER);
-    node.onReady(own);
+    node.onReady(membership);
     return Step.READY;
   }
 
@@ -486,14 +486,14 @@ public final class Startup {
 
   /// A sentence for the log, if the start waits for something unusual.
   public @Nullable String waitsFor() {
-    Presence own = node.presence();
+    Presence self = node.presence();
     Map<String, Presence> present = peers.present();
-    if (own.health().hasSteppedAside()) {
+    if (self.health().hasSteppedAside()) {
       return "The disk is nearly full. This node catches up with the others when it has room again";
     }
     List<String> contradicting =
         present.values().stream()
-            .filter(other -> other.health().contradicts(own.health()))
+            .filter(other -> other.health().contradicts(self.health()))
             .map(Presence::node)
             .sorted()
             .toList();

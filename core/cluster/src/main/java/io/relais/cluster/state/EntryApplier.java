@@ -34,10 +34,11 @@ public final class EntryApplier implements AutoCloseable {
   /// @param last the entry that the tables end with
   /// @param mark is closed with this; null: no start continues with these tables
   /// @param unfinished the index of the entry at which the last run has ended; -1: none
-  public EntryApplier(NodeState own, Position last, @Nullable AppliedMark mark, long unfinished) {
-    this.own = own;
-    this.state = own.state;
-    this.clocks = new SystemClocks(own.estimatedTimeMillis(), own.clock.millis());
+  public EntryApplier(
+      NodeState nodeState, Position last, @Nullable AppliedMark mark, long unfinished) {
+    this.own = nodeState;
+    this.state = nodeState.state;
+    this.clocks = new SystemClocks(nodeState.estimatedTimeMillis(), nodeState.clock.millis());
     this.last = last;
     this.milestones = new Milestones(last, state.logTimeMillis());
     this.mark = mark;
@@ -56,10 +57,10 @@ public final class EntryApplier implements AutoCloseable {
 
   /// Applies an entry and writes it. The caller flushes the effects.
   ///
-  /// @param each gets the commands with their outcomes
+  /// @param outcomes gets the commands with their outcomes
   /// @return false if it was applied before, or its sender had been given up
   public boolean apply(
-      Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> each) {
+      Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> outcomes) {
     if (at.index() == unfinished) { // a lack of memory leaves no time to say so
       LOG.warn(
           "The last run ended while applying {}. {}",
@@ -67,7 +68,7 @@ public final class EntryApplier implements AutoCloseable {
           WAY_OUT.formatted(at.index()));
     }
     try {
-      return applyAndWrite(at, entry, isOwn, each);
+      return applyAndWrite(at, entry, isOwn, outcomes);
     } catch (StoreException e) {
       throw e; // the disk of this node, and not the entry
     } catch (RuntimeException | Error e) {
@@ -77,7 +78,7 @@ public final class EntryApplier implements AutoCloseable {
   }
 
   private boolean applyAndWrite(
-      Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> each) {
+      Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> outcomes) {
     var before = new Point(last, state.position());
     note(before, new Point(at, -1));
     long now = entry.logTimeMillis();
@@ -89,7 +90,7 @@ public final class EntryApplier implements AutoCloseable {
       state.beginBatch(entry.wallMillis());
       own.applyWhatIsDue(state.logTimeMillis());
       for (Command command : entry.commands()) {
-        each.accept(command, state.apply(command, now));
+        outcomes.accept(command, state.apply(command, now));
       }
     }
     note(before, new Point(at, state.position()));
@@ -120,7 +121,7 @@ public final class EntryApplier implements AutoCloseable {
             entry.commands().stream()
                 .collect(
                     Collectors.groupingBy(
-                        one -> one.getClass().getSimpleName(),
+                        command -> command.getClass().getSimpleName(),
                         TreeMap::new,
                         Collectors.counting())));
   }

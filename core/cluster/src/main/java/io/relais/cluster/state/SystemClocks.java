@@ -22,10 +22,10 @@ final class SystemClocks {
   /// @return what the clock that is furthest ahead showed when the entry was made
   long onEntry(String node, long logTimeMillis, long wallMillis) {
     aheadOfLogTime.put(node, wallMillis - logTimeMillis);
-    long most = aheadOfLogTime.size() < 2 ? aheadAtStart : Long.MIN_VALUE;
+    long maxAhead = aheadOfLogTime.size() < 2 ? aheadAtStart : Long.MIN_VALUE;
     for (long ahead : aheadOfLogTime.values()) {
-      most = Math.max(most, ahead);
+      maxAhead = Math.max(maxAhead, ahead);
     }
-    return logTimeMillis + most;
+    return logTimeMillis + maxAhead;
   }
 }

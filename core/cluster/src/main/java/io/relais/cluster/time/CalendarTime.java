@@ -54,9 +54,9 @@ public final class CalendarTime {
   /// A node without offsets of its own, such as a new member of a cluster, copies the offsets of a
   /// node whose clock agrees with its own.
   private static ClockOffsets restore(Map<String, String> documents, String id, long offsetMillis) {
-    String own = documents.get(id);
-    if (own != null) {
-      return parse(id, own);
+    String stored = documents.get(id);
+    if (stored != null) {
+      return parse(id, stored);
     }
     return documents.entrySet().stream()
         .filter(document -> document.getKey().startsWith(DOCUMENT_ID))

@@ -105,7 +105,7 @@ class ExternalEntriesTest {
     long end = server.end();
     until(() -> server.end() > end + 1);
 
-    assertThat(server.from(index)).filteredOn(one -> one.entry().length > 0).hasSize(1);
+    assertThat(server.from(index)).filteredOn(logRecord -> logRecord.entry().length > 0).hasSize(1);
   }
 
   @Test
@@ -234,8 +234,14 @@ class ExternalEntriesTest {
     server.deliver(false);
     long start = server.end();
     log.propose(entry);
-    until(() -> server.from(start).stream().dropWhile(one -> one.entry().length == 0).count() > 1);
-    return start + server.from(start).stream().takeWhile(one -> one.entry().length == 0).count();
+    until(
+        () ->
+            server.from(start).stream()
+                    .dropWhile(logRecord -> logRecord.entry().length == 0)
+                    .count()
+                > 1);
+    return start
+        + server.from(start).stream().takeWhile(logRecord -> logRecord.entry().length == 0).count();
   }
 
   private void proposeUnconfirmed(String entry) {

@@ -62,8 +62,8 @@ class LeadershipTest {
     List<LogRecord> claims =
         List.of(record("n1", 0, 0, new Claim(5, "n1")), record("n2", 0, 0, new Claim(5, "n2")));
 
-    claims.forEach(one -> n1.onRecord(one, false, 0));
-    claims.reversed().forEach(one -> n3.onRecord(one, false, 0));
+    claims.forEach(claimRecord -> n1.onRecord(claimRecord, false, 0));
+    claims.reversed().forEach(claimRecord -> n3.onRecord(claimRecord, false, 0));
 
     assertThat(n1.claim()).isEqualTo(n3.claim());
   }

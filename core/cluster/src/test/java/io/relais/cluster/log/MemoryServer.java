@@ -69,9 +69,9 @@ final class MemoryServer implements LogServer {
     records.clear();
   }
 
-  /// @param now false: entries appear, but their writers wait
-  synchronized void confirm(boolean now) {
-    confirms = now;
+  /// @param enabled false: entries appear, but their writers wait
+  synchronized void confirm(boolean enabled) {
+    confirms = enabled;
     notifyAll();
   }
 
@@ -79,9 +79,9 @@ final class MemoryServer implements LogServer {
     return hasUnconfirmed;
   }
 
-  /// @param now false: writers get their confirmations, but readers get nothing
-  synchronized void deliver(boolean now) {
-    delivers = now;
+  /// @param enabled false: writers get their confirmations, but readers get nothing
+  synchronized void deliver(boolean enabled) {
+    delivers = enabled;
     notifyAll();
   }
 
@@ -93,8 +93,9 @@ final class MemoryServer implements LogServer {
   synchronized List<LogRecord> from(long index) {
     return records.tailMap(index).entrySet().stream()
         .map(
-            one ->
-                Objects.requireNonNull(LogRecord.decode(new Stored(one.getKey(), one.getValue()))))
+            entry ->
+                Objects.requireNonNull(
+                    LogRecord.decode(new Stored(entry.getKey(), entry.getValue()))))
         .toList();
   }
 

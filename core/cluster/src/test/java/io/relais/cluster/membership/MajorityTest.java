@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class MajorityTest {
   private static final Set<String> VOTERS = Set.of("n1", "n2", "n3");
 
-  private static Majority of(Presence own, Presence... others) {
-    return Majority.of(own, List.of(others));
+  private static Majority of(Presence local, Presence... others) {
+    return Majority.of(local, List.of(others));
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RecoveryAdviceTest {
-  private static RecoveryAdvice advice(Copy own, Presence... others) {
+  private static RecoveryAdvice advice(Copy local, Presence... others) {
     var membership =
         new Membership(
             Membership.Phase.MEMBER,
@@ -17,7 +17,7 @@ class RecoveryAdviceTest {
             "n1",
             TestPresence.roster("n1", "n2", "n3", "n4", "n5"),
             Presence.OWN_LOG);
-    return new RecoveryAdvice(membership, own, List.of(others));
+    return new RecoveryAdvice(membership, local, List.of(others));
   }
 
   @Test

@@ -119,7 +119,7 @@ class ReplicatedOrderTest {
   void a_session_that_a_removed_node_claims_at_the_last_moment_is_released(@TempDir Path data)
       throws IOException, InterruptedException {
     var clock = new ManualClock();
-    var own = new NodeState(new HeapTables(), clock);
+    var local = new NodeState(new HeapTables(), clock);
     var address = InetSocketAddress.createUnresolved("::1", 1);
     var settings =
         new ClusterSettings(
@@ -137,7 +137,7 @@ class ReplicatedOrderTest {
     var order =
         new ReplicatedOrder(
             "n1",
-            new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1),
+            new EntryApplier(local, ReplicatedLog.Position.NONE, null, -1),
             new Requests(),
             replica -> {
               reader.set(replica);
@@ -157,13 +157,13 @@ class ReplicatedOrderTest {
     CommandCodec.write(late, new Command.NodeGone("n3"));
     Objects.requireNonNull(reader.get()).apply(new ReplicatedLog.Position(0, 2), late.copy());
     order.step(false);
-    assertThat(own.state.ownerOf("c")).isEqualTo("n3");
+    assertThat(local.state.ownerOf("c")).isEqualTo("n3");
     clock.advance(Duration.ofSeconds(1));
 
     await()
         .pollInSameThread()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> !order.step(false) && !own.state.hasSession("c"));
+        .until(() -> !order.step(false) && !local.state.hasSession("c"));
     order.close();
   }
 
@@ -177,11 +177,11 @@ class ReplicatedOrderTest {
         LogEntry.begin(2, new Command.BeginBatch("n1", last, 1), 1, 1, ReplicaCheck.Report.NONE);
     CommandCodec.write(first, new Command.Claim("old", "n1", last, true, false, 0, 10, null));
     CommandCodec.write(first, new Command.TakeExclusive("old", "n1", last, "t"));
-    var own = new NodeState(new HeapTables(), Clock.SYSTEM);
+    var local = new NodeState(new HeapTables(), Clock.SYSTEM);
     var order =
         new ReplicatedOrder(
             "n1",
-            new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1),
+            new EntryApplier(local, ReplicatedLog.Position.NONE, null, -1),
             new Requests(),
             replica -> ShortLog.open(first.copy(), replica),
             null,
@@ -191,9 +191,9 @@ class ReplicatedOrderTest {
 
     assertThat(order.join()).isTrue();
 
-    assertThat(own.state.ownedBefore("n1", Long.MAX_VALUE)).isEmpty();
+    assertThat(local.state.ownedBefore("n1", Long.MAX_VALUE)).isEmpty();
     var take = new Command.TakeExclusive("new", "n1", order.incarnation(), "t");
-    assertThat(own.state.apply(take, 2)).isEqualTo(Outcome.DONE);
+    assertThat(local.state.apply(take, 2)).isEqualTo(Outcome.DONE);
     order.close();
   }
 
@@ -232,8 +232,8 @@ class ReplicatedOrderTest {
                   case "diskWait" -> Duration.ZERO;
                   default -> null;
                 });
-    var own = new NodeState(new HeapTables(), new ManualClock());
-    var entries = new EntryApplier(own, ReplicatedLog.Position.NONE, null, -1);
+    var local = new NodeState(new HeapTables(), new ManualClock());
+    var entries = new EntryApplier(local, ReplicatedLog.Position.NONE, null, -1);
     var order = new ReplicatedOrder("n1", entries, new Requests(), _ -> log, null, peers, null, 0);
     ClusterView view = order.cluster();
     order.close();

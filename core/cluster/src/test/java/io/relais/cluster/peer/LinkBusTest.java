@@ -48,7 +48,7 @@ class LinkBusTest {
           }
 
           @Override
-          public byte[] ask(String node, byte[] question) throws IOException {
+          public byte[] ask(String node, byte[] request) throws IOException {
             throw new IOException("Nobody answers");
           }
         });
@@ -58,13 +58,13 @@ class LinkBusTest {
   void links_come_and_go_with_the_members() throws Exception {
     try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       LinkBus bus = dialing(server);
-      var noted = new Noted();
-      bus.start(noted);
+      var receiver = new Noted();
+      bus.start(receiver);
       Set<String> before = bus.nodes();
 
       bus.setNodes(Set.of("a", "b"));
       var other = new DataOutputStream(server.accept().getOutputStream());
-      assertThat(noted.next()).isEqualTo("opened");
+      assertThat(receiver.next()).isEqualTo("opened");
       assertThat(before).isEmpty();
       assertThat(bus.nodes()).containsExactly("b");
 
@@ -72,11 +72,11 @@ class LinkBusTest {
       other.writeInt(0);
       other.writeInt(1);
       other.writeByte(1);
-      assertThat(noted.next()).isEqualTo("received");
+      assertThat(receiver.next()).isEqualTo("received");
       assertThat(bus.isGreetedBy("b")).isTrue();
 
       bus.setNodes(Set.of("a"));
-      assertThat(noted.next()).isEqualTo("closed");
+      assertThat(receiver.next()).isEqualTo("closed");
       assertThat(bus.nodes()).isEmpty();
       assertThat(bus.send("b", new byte[1], false)).isFalse();
       bus.close();
@@ -88,13 +88,13 @@ class LinkBusTest {
     try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       LinkBus bus = dialing(server);
       bus.setNodes(Set.of("a", "b"));
-      var noted = new Noted();
-      bus.start(noted);
+      var receiver = new Noted();
+      bus.start(receiver);
       var other = new DataOutputStream(server.accept().getOutputStream());
       other.writeInt(1);
       other.writeByte(1);
-      assertThat(noted.next()).isEqualTo("opened");
-      assertThat(noted.next()).isEqualTo("received");
+      assertThat(receiver.next()).isEqualTo("opened");
+      assertThat(receiver.next()).isEqualTo("received");
       byte[] frame = new byte[1 << 20];
 
       int sent = 0;
@@ -103,8 +103,8 @@ class LinkBusTest {
       }
 
       assertThat(sent).isBetween(64, 999);
-      assertThat(noted.next()).isEqualTo("closed");
-      assertThat(noted.next()).isEqualTo("opened");
+      assertThat(receiver.next()).isEqualTo("closed");
+      assertThat(receiver.next()).isEqualTo("opened");
       bus.close();
     }
   }

@@ -115,7 +115,7 @@ class PeerChecksTest implements Peers.Duties, PeerChecks.Network {
   }
 
   @Override
-  public String claimAddress(Presence other, InetSocketAddress own) {
+  public String claimAddress(Presence other, InetSocketAddress localAddress) {
     throw new UnsupportedOperationException();
   }
 

@@ -90,8 +90,8 @@ class PeersTest {
   @AfterEach
   void close() throws IOException {
     node.close();
-    for (Socket stranger : strangers) {
-      stranger.close();
+    for (Socket client : strangers) {
+      client.close();
     }
   }
 
@@ -109,10 +109,10 @@ class PeersTest {
   }
 
   /// Waits until the node has closed this connection.
-  private static boolean isClosed(Socket stranger, int millis) throws IOException {
-    stranger.setSoTimeout(millis);
+  private static boolean isClosed(Socket client, int millis) throws IOException {
+    client.setSoTimeout(millis);
     try {
-      return stranger.getInputStream().read() < 0;
+      return client.getInputStream().read() < 0;
     } catch (SocketTimeoutException _) {
       return false;
     }
@@ -174,10 +174,10 @@ class PeersTest {
         Socket watch = awaitWatch(n2).socket) {
       for (int i = 0; i < 3; i++) {
         assertThat(watch.getInputStream().read()).isZero();
-        var answer = new ByteArrayOutputStream();
-        presenceOfN2().write(new DataOutputStream(answer));
-        answer.writeBytes("a later field".getBytes(ISO_8859_1));
-        Peers.write(answer.toByteArray(), new DataOutputStream(watch.getOutputStream()));
+        var response = new ByteArrayOutputStream();
+        presenceOfN2().write(new DataOutputStream(response));
+        response.writeBytes("a later field".getBytes(ISO_8859_1));
+        Peers.write(response.toByteArray(), new DataOutputStream(watch.getOutputStream()));
       }
 
       assertThat(node.present()).containsKey("n2");
@@ -314,8 +314,8 @@ class PeersTest {
       server.setSoTimeout(60_000);
       node.setMembers(Map.of("n3", (InetSocketAddress) server.getLocalSocketAddress()));
 
-      try (Socket asking = server.accept()) {
-        assertThat(HexFormat.of().formatHex(asking.getInputStream().readAllBytes()))
+      try (Socket accepted = server.accept()) {
+        assertThat(HexFormat.of().formatHex(accepted.getInputStream().readAllBytes()))
             .isEqualTo("524c4333" + "020106" + "00026e31" + "0000" + "00");
       }
     }

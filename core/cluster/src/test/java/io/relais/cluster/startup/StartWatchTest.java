@@ -22,15 +22,16 @@ import org.junit.jupiter.api.io.TempDir;
 class StartWatchTest {
   @Test
   void a_removed_node_ends_even_if_a_library_swallows_the_interrupt(@TempDir Path data) {
-    var own = InetSocketAddress.createUnresolved("::1", 1);
-    Roster roster = Roster.ofFounders(Map.of("a", own));
+    var address = InetSocketAddress.createUnresolved("::1", 1);
+    Roster roster = Roster.ofFounders(Map.of("a", address));
     var removed = new Membership(Membership.Phase.REMOVED, UUID.randomUUID(), "a", roster, "raft");
     var clock = new ManualClock();
     var never = new CountDownLatch(1);
 
     var watch =
         new StartWatch(
-            new ClusterSettings("a", own, own, roster, null, null, data, Duration.ZERO, 0, null),
+            new ClusterSettings(
+                "a", address, address, roster, null, null, data, Duration.ZERO, 0, null),
             () ->
                 new StartDiagnosis.Situation(
                     removed,

@@ -177,18 +177,18 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
 
   private String onFailure(Throwable failure) {
     Remote remote = directory.remote();
-    String why =
+    String reason =
         failure instanceof TimeoutException
             ? "%s did not respond within %d ms".formatted(remote.url(), remote.timeoutMillis())
             : String.valueOf(remote.failure(failure).getMessage());
-    warn("Relais cannot check logins with authentication.{}, and refuses them: {}", why);
-    return why;
+    warn("Relais cannot check logins with authentication.{}, and refuses them: {}", reason);
+    return reason;
   }
 
-  /// @param format has places for the name of the source and for `why`
-  private void warn(String format, String why) {
+  /// @param format has places for the name of the source and for `reason`
+  private void warn(String format, String reason) {
     if (warnings.tryStart()) {
-      LOG.warn(format, name(), why);
+      LOG.warn(format, name(), reason);
     }
   }
 
@@ -327,9 +327,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       }
     }
 
-    private Answer unusable(String why) {
-      warn("Relais refused a user from authentication.{}: {}", why);
-      return new Answer.Refuse(ReasonCode.SERVER_UNAVAILABLE, why);
+    private Answer unusable(String reason) {
+      warn("Relais refused a user from authentication.{}: {}", reason);
+      return new Answer.Refuse(ReasonCode.SERVER_UNAVAILABLE, reason);
     }
 
     private Answer compare(Finding.Stored stored) {

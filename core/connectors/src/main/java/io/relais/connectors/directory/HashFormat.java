@@ -73,8 +73,8 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
       int cost = Integer.parseInt(bcrypt.group(1));
       require(cost >= 4 && cost <= BCRYPT_COST_MAX, "needs a cost from 4 to " + BCRYPT_COST_MAX);
       // The variants agree for UTF-8, but the library gets $2a$ wrong outside of ASCII.
-      String usual = "$2b" + hash.substring(3);
-      return BcryptFunction.getInstanceFromHash(usual).check(given, usual);
+      String normalized = "$2b" + hash.substring(3);
+      return BcryptFunction.getInstanceFromHash(normalized).check(given, normalized);
     }
     Matcher pbkdf2 = PBKDF2.matcher(hash);
     if (pbkdf2.matches()) {
@@ -140,8 +140,8 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
     }
   }
 
-  private static void require(boolean holds, String problem) {
-    if (!holds) {
+  private static void require(boolean condition, String problem) {
+    if (!condition) {
       throw new IllegalArgumentException(problem);
     }
   }

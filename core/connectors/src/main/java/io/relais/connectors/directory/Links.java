@@ -41,11 +41,11 @@ public final class Links<L> implements AutoCloseable {
   /// If an old connection fails, this tries a new one, because the server may have restarted.
   ///
   /// @param hasTime whether the login still waits
-  public <T> T ask(Step<L, T> question, BooleanSupplier hasTime) throws IOException {
+  public <T> T ask(Step<L, T> query, BooleanSupplier hasTime) throws IOException {
     L old = take();
     if (old != null) {
       try {
-        return ask(old, question);
+        return ask(old, query);
       } catch (IOException e) {
         closeIdle();
         if (!hasTime.getAsBoolean()) {
@@ -54,23 +54,23 @@ public final class Links<L> implements AutoCloseable {
         LOG.debug("An old connection to {} has failed, so Relais opens a new one", remote.url());
       }
     }
-    return ask(connect.apply(remote), question);
+    return ask(connect.apply(remote), query);
   }
 
   private @Nullable L take() {
-    for (Idle<L> one = idle.poll(); one != null; one = idle.poll()) {
-      if (System.nanoTime() - one.sinceNanos < IDLE_NANOS_MAX) {
-        return one.link;
+    for (Idle<L> pooled = idle.poll(); pooled != null; pooled = idle.poll()) {
+      if (System.nanoTime() - pooled.sinceNanos < IDLE_NANOS_MAX) {
+        return pooled.link;
       }
-      close.accept(one.link);
+      close.accept(pooled.link);
     }
     return null;
   }
 
-  private <T> T ask(L link, Step<L, T> question) throws IOException {
+  private <T> T ask(L link, Step<L, T> query) throws IOException {
     T found;
     try {
-      found = question.apply(link);
+      found = query.apply(link);
     } catch (IOException | RuntimeException e) {
       close.accept(link);
       throw e;
@@ -85,13 +85,13 @@ public final class Links<L> implements AutoCloseable {
   /// Checks the server with a connection of its own. If that takes about as long as a login may,
   /// new connections begin with the next address. Otherwise, a silent server would hold them all
   /// up.
-  void probe(Step<L, ?> question) throws IOException {
+  void probe(Step<L, ?> query) throws IOException {
     Remote tried = remote;
     long beganNanos = System.nanoTime();
     try {
       L link = connect.apply(tried);
       try {
-        question.apply(link);
+        query.apply(link);
       } finally {
         close.accept(link);
       }
@@ -104,8 +104,8 @@ public final class Links<L> implements AutoCloseable {
   }
 
   private void closeIdle() {
-    for (Idle<L> one = idle.poll(); one != null; one = idle.poll()) {
-      close.accept(one.link);
+    for (Idle<L> pooled = idle.poll(); pooled != null; pooled = idle.poll()) {
+      close.accept(pooled.link);
     }
   }
 

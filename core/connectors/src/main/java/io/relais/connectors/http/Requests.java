@@ -76,15 +76,15 @@ public final class Requests implements HttpSender {
     }
 
     @Override
-    public Bisector.Outcome outcome(Function<Response, String> words) throws IOException {
+    public Bisector.Outcome outcome(Function<Response, String> describer) throws IOException {
       if (isSuccess()) {
         return Bisector.Stored.ALL;
       }
       if (!isRefusal()) {
-        throw failure(words.apply(this));
+        throw failure(describer.apply(this));
       }
       return new Bisector.Refused(
-          words.apply(this),
+          describer.apply(this),
           switch (status) {
             case 403 -> Bisector.Fault.PERMISSION;
             case 413 -> Bisector.Fault.SIZE;
@@ -131,18 +131,18 @@ public final class Requests implements HttpSender {
             .header("Content-Type", contentType)
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     addHeaders(request);
-    HttpResponse.BodyHandler<byte[]> beginning = unused -> new Beginning();
+    HttpResponse.BodyHandler<byte[]> bodyHandler = unused -> new Beginning();
     // The first connection of a client cannot be stale.
     var pending =
         client == null
-            ? client().sendAsync(request.build(), beginning)
-            : RepeatableRequest.send(client, request.build(), beginning);
+            ? client().sendAsync(request.build(), bodyHandler)
+            : RepeatableRequest.send(client, request.build(), bodyHandler);
     try {
       HttpResponse<byte[]> response =
           pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS);
       // The answer of a proxy to CONNECT has no body.
-      byte[] said = Objects.requireNonNullElse(response.body(), new byte[0]);
-      return Answer.of(response.statusCode(), response.headers(), new String(said, UTF_8));
+      byte[] responseBody = Objects.requireNonNullElse(response.body(), new byte[0]);
+      return Answer.of(response.statusCode(), response.headers(), new String(responseBody, UTF_8));
     } catch (TimeoutException e) {
       throw new IOException(
           "%s did not respond within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
@@ -231,9 +231,9 @@ public final class Requests implements HttpSender {
   }
 
   @Override
-  public String describe(Response answer) {
+  public String describe(Response response) {
     String advice =
-        switch (answer.status()) {
+        switch (response.status()) {
           case 301, 302, 303, 307, 308 ->
               "; Relais does not follow redirects, so set url to the final address";
           case 401, 403 -> "; check the credentials and their permissions";
@@ -241,13 +241,13 @@ public final class Requests implements HttpSender {
           case 413 -> "; the request is too large";
           default -> "";
         };
-    String said = answer.message().isEmpty() ? "" : ": " + quote(answer.message());
-    return "%s responded with %d%s%s".formatted(endpoint, answer.status(), said, advice);
+    String detail = response.message().isEmpty() ? "" : ": " + quote(response.message());
+    return "%s responded with %d%s%s".formatted(endpoint, response.status(), detail, advice);
   }
 
   @Override
-  public String quote(String said) {
-    String text = said;
+  public String quote(String serverMessage) {
+    String text = serverMessage;
     for (String secret : secrets) {
       text = text.replace(secret, "(secret)");
     }

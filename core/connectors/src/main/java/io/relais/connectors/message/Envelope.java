@@ -36,8 +36,8 @@ public record Envelope(
   @Override
   public long bytes() {
     long bytes = body.length;
-    for (UserProperty one : headers) {
-      bytes += 16 + 3L * (one.name().length() + one.value().length());
+    for (UserProperty header : headers) {
+      bytes += 16 + 3L * (header.name().length() + header.value().length());
     }
     return bytes;
   }

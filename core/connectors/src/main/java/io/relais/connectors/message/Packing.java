@@ -29,28 +29,29 @@ public enum Packing {
   public List<Envelope> pack(Batch batch) {
     List<Envelope> all = new ArrayList<>();
     String rule = batch.measurement();
-    for (Batch.Entry one : batch.entries()) {
-      Message message = one.message();
-      String id = Envelope.idPrefix(batch.stream()) + one.offset();
+    for (Batch.Entry entry : batch.entries()) {
+      Message message = entry.message();
+      String id = Envelope.idPrefix(batch.stream()) + entry.offset();
       switch (this) {
         case PAYLOAD ->
             all.add(
                 new Envelope(
                     rule,
-                    one,
+                    entry,
                     message,
                     id,
-                    headers(id, one, message),
+                    headers(id, entry, message),
                     message.contentType(),
                     message.payload()));
-        case MESSAGE -> all.add(asJson(rule, one, message, id, json -> write(json, one, message)));
+        case MESSAGE ->
+            all.add(asJson(rule, entry, message, id, json -> write(json, entry, message)));
         case POINT -> {
-          for (int i = 0; i < one.points().size(); i++) {
-            Point point = one.points().get(i);
+          for (int i = 0; i < entry.points().size(); i++) {
+            Point point = entry.points().get(i);
             all.add(
                 asJson(
                     rule,
-                    one,
+                    entry,
                     message,
                     id + "-" + i,
                     json -> PointJson.write(point, json.writeStringProperty("measurement", rule))));
@@ -76,7 +77,9 @@ public enum Packing {
       all.add(new UserProperty(Envelope.VIA, via));
     }
     message.userProperties().stream()
-        .filter(one -> !one.name().startsWith("relais-") && !one.name().equals(Envelope.TOPIC))
+        .filter(
+            property ->
+                !property.name().startsWith("relais-") && !property.name().equals(Envelope.TOPIC))
         .limit(this == PAYLOAD ? HEADERS_MAX : 0)
         .forEach(all::add);
     return all;
@@ -85,7 +88,7 @@ public enum Packing {
   private static String via(Message message) {
     String all =
         message.userProperties().stream()
-            .filter(one -> SourcePublisher.TRAIL.contains(one.name()))
+            .filter(property -> SourcePublisher.TRAIL.contains(property.name()))
             .map(UserProperty::value)
             .collect(Collectors.joining(" "));
     return all.substring(0, Math.min(all.length(), VIA_CHARS_MAX));
@@ -130,10 +133,10 @@ public enum Packing {
     message
         .userProperties()
         .forEach(
-            one ->
+            property ->
                 json.writeStartArray()
-                    .writeString(one.name())
-                    .writeString(one.value())
+                    .writeString(property.name())
+                    .writeString(property.value())
                     .writeEndArray());
     json.writeEndArray().writeEndObject();
   }

@@ -42,28 +42,30 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
   public BitSet publish(List<SourceRecord> arrivals, ConnectorThread thread)
       throws IOException, InterruptedException {
     var rejected = new BitSet();
-    List<Message> left = new ArrayList<>();
+    List<Message> remaining = new ArrayList<>();
     for (int i = 0; i < arrivals.size(); i++) {
-      SourceRecord one = arrivals.get(i);
-      String name = topic.fill(key -> Objects.requireNonNullElse(value(one, key), ""));
-      String problem = problem(one, name, thread);
+      SourceRecord record = arrivals.get(i);
+      String name = topic.fill(key -> Objects.requireNonNullElse(value(record, key), ""));
+      String problem = problem(record, name, thread);
       if (problem == null) {
-        left.add(
+        remaining.add(
             new Message(
                 name,
                 Message.topicBytes(name),
-                one.payload(),
-                properties(one),
+                record.payload(),
+                properties(record),
                 qos,
                 retain,
                 0,
                 PUBLISHER_PREFIX + thread.name()));
       } else {
         rejected.set(i);
-        thread.onRejected(name, one.payload(), problem);
+        thread.onRejected(name, record.payload(), problem);
       }
     }
-    for (left = attempt(left, thread); !left.isEmpty(); left = attempt(left, thread)) {
+    for (remaining = attempt(remaining, thread);
+        !remaining.isEmpty();
+        remaining = attempt(remaining, thread)) {
       TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       if (!thread.isActive()) {
         throw new IOException("The source has stopped");
@@ -73,9 +75,9 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
     return rejected;
   }
 
-  private @Nullable String problem(SourceRecord one, String name, ConnectorThread thread) {
+  private @Nullable String problem(SourceRecord record, String name, ConnectorThread thread) {
     for (String key : topic.names()) {
-      if (value(one, key) == null) {
+      if (value(record, key) == null) {
         return "The record has no %sfield or header '%s' with a string value, but the topic %s needs one"
             .formatted(key.equals("key") ? "key, and no " : "", key, topic.text());
       }
@@ -83,9 +85,9 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
     if (name.startsWith("$") || !Topics.isPortable(name)) {
       return "Its topic would begin with $, or contain control characters";
     }
-    String id = one.headers().get(Envelope.ID);
+    String id = record.headers().get(Envelope.ID);
     if (id != null) {
-      String trail = " " + id + " " + one.headers().getOrDefault(Envelope.VIA, "");
+      String trail = " " + id + " " + record.headers().getOrDefault(Envelope.VIA, "");
       for (StreamState stream : thread.broker().administration().store().streams().all()) {
         if (trail.contains(" " + Envelope.idPrefix(stream.id()))
             && Topics.matches(stream.filter(), name)) {
@@ -94,20 +96,20 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
         }
       }
     }
-    return thread.problemWith(name, one.payload().length);
+    return thread.problemWith(name, record.payload().length);
   }
 
   private static @Nullable String value(SourceRecord record, String name) {
     return name.equals("key") && record.key() != null ? record.key() : record.headers().get(name);
   }
 
-  private static byte[] properties(SourceRecord one) {
+  private static byte[] properties(SourceRecord record) {
     Properties.Builder properties = Properties.builder();
     long chars = 0;
     Set<String> names = new LinkedHashSet<>(TRAIL); // first, so that they always fit
-    names.addAll(one.headers().keySet());
+    names.addAll(record.headers().keySet());
     for (String name : names) {
-      String value = one.headers().get(name);
+      String value = record.headers().get(name);
       if (value != null
           && chars + 5 + name.length() + value.length() <= HEADER_CHARS_MAX
           && Topics.isPortable(name)
@@ -134,12 +136,12 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
   /// @return those that the store has refused
   private static List<Message> attempt(List<Message> messages, ConnectorThread thread)
       throws InterruptedException {
-    var answers =
+    var results =
         messages.stream().map(thread.broker().administration().messages()::publish).toList();
     List<Message> refused = new ArrayList<>();
-    for (int i = 0; i < answers.size(); i++) {
+    for (int i = 0; i < results.size(); i++) {
       try {
-        answers.get(i).get();
+        results.get(i).get();
         thread.onReceived();
       } catch (ExecutionException e) {
         refused.add(messages.get(i));

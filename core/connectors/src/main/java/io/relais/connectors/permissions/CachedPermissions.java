@@ -69,14 +69,14 @@ public final class CachedPermissions {
   }
 
   /// Returns the cached response, or requests it. Does not wait.
-  CompletableFuture<Permissions> ask(TopicQuestion question, boolean isBackground) {
-    List<String> key = key(question);
-    Cached known = validEntry(key, question);
+  CompletableFuture<Permissions> ask(TopicQuestion query, boolean isBackground) {
+    List<String> key = key(query);
+    Cached known = validEntry(key, query);
     if (known != null) {
       return known.answer;
     }
     var fresh = new Cached(generation, false);
-    CompletableFuture<Permissions> response = requests.submit(question, bytes(key), isBackground);
+    CompletableFuture<Permissions> response = requests.submit(query, bytes(key), isBackground);
     if (response.isCompletedExceptionally()) {
       return response; // the queue is full
     }
@@ -86,8 +86,8 @@ public final class CachedPermissions {
   }
 
   /// @return null if the response is neither cached nor requested
-  @Nullable CompletableFuture<Permissions> peek(TopicQuestion question) {
-    Cached known = validEntry(key(question), question);
+  @Nullable CompletableFuture<Permissions> peek(TopicQuestion query) {
+    Cached known = validEntry(key(query), query);
     return known == null ? null : known.answer;
   }
 
@@ -98,9 +98,9 @@ public final class CachedPermissions {
   /// which keep being denied cannot flood the source.
   ///
   /// @return completes when the request has ended; null if no refresh is allowed now
-  @Nullable CompletableFuture<?> refresh(TopicQuestion question) {
-    List<String> key = key(question);
-    Cached old = validEntry(key, question);
+  @Nullable CompletableFuture<?> refresh(TopicQuestion query) {
+    List<String> key = key(query);
+    Cached old = validEntry(key, query);
     if (old == null
         || !old.answer.isDone()
         || old.isRefreshed && clock.nanos() - old.answeredNanos < REFRESH_PAUSE.toNanos()) {
@@ -118,16 +118,16 @@ public final class CachedPermissions {
       ended = new CompletableFuture<>();
       old.refresh = ended;
     }
-    replace(key, old, question, ended);
+    replace(key, old, query, ended);
     return ended;
   }
 
   private void replace(
-      List<String> key, Cached old, TopicQuestion question, CompletableFuture<Boolean> ended) {
+      List<String> key, Cached old, TopicQuestion query, CompletableFuture<Boolean> ended) {
     var fresh = new Cached(generation, true);
     var unused =
         requests
-            .submit(question, bytes(key), false)
+            .submit(query, bytes(key), false)
             .whenComplete(
                 (result, failure) -> {
                   if (result != null && entries.replace(key, old, fresh)) {
@@ -137,18 +137,18 @@ public final class CachedPermissions {
                 });
   }
 
-  private List<String> key(TopicQuestion question) {
-    return dependsOn.stream().map(question::value).toList();
+  private List<String> key(TopicQuestion query) {
+    return dependsOn.stream().map(query::value).toList();
   }
 
   private static long bytes(List<String> key) {
     return 300 + key.stream().mapToLong(text -> 50 + 2L * text.length()).sum();
   }
 
-  private @Nullable Cached validEntry(List<String> key, TopicQuestion question) {
+  private @Nullable Cached validEntry(List<String> key, TopicQuestion query) {
     Cached entry = entries.get(key);
     return entry != null
-            && entry.generation >= clearedUsers.getOrDefault(question.value("username"), 0L)
+            && entry.generation >= clearedUsers.getOrDefault(query.value("username"), 0L)
             && entry.generation >= clearedGeneration
             && (!entry.answer.isDone() || clock.nanos() - entry.untilNanos < 0)
         ? entry
@@ -166,14 +166,15 @@ public final class CachedPermissions {
     }
   }
 
-  private synchronized void keep(List<String> key, Cached entry, long answerBytes, Duration time) {
+  private synchronized void keep(
+      List<String> key, Cached entry, long responseBytes, Duration time) {
     long now = clock.nanos();
     entry.answeredNanos = now;
     entry.untilNanos = now + time.toNanos();
     if (entries.get(key) != entry) {
       return; // it was requested before a clear
     }
-    entry.bytes = bytes(key) + answerBytes;
+    entry.bytes = bytes(key) + responseBytes;
     Cached before = byAge.putLast(key, entry);
     bytes += entry.bytes - (before == null ? 0 : before.bytes);
     while (!byAge.isEmpty()

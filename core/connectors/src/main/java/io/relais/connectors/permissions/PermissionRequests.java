@@ -62,8 +62,8 @@ final class PermissionRequests {
   /// Does not wait.
   ///
   /// @param bytes the memory that the request occupies while it is queued
-  CompletableFuture<Permissions> submit(TopicQuestion question, long bytes, boolean isBackground) {
-    String party = isBackground ? BACKGROUND : party(question);
+  CompletableFuture<Permissions> submit(TopicQuestion query, long bytes, boolean isBackground) {
+    String party = isBackground ? BACKGROUND : party(query);
     if (!isBackground && !waiting.take(party, bytes)) {
       return CompletableFuture.failedFuture(countFailure("too many clients are waiting for it"));
     }
@@ -75,10 +75,10 @@ final class PermissionRequests {
             waiting.giveBack(party, bytes);
           }
           try {
-            response.complete(send(question, queuedNanos, isBackground));
+            response.complete(send(query, queuedNanos, isBackground));
           } catch (IOException | RuntimeException e) {
             IOException failure = countFailure(Remote.oneLine(String.valueOf(e.getMessage())));
-            warn("{} returned no decision for {}: {}", question, failure.getMessage());
+            warn("{} returned no decision for {}: {}", query, failure.getMessage());
             response.completeExceptionally(failure);
           }
         };
@@ -89,13 +89,11 @@ final class PermissionRequests {
   }
 
   /// Tenants take turns, and so do the addresses of other clients.
-  private static String party(TopicQuestion question) {
-    return question.client().mount() == null
-        ? question.client().network()
-        : question.value("mountpoint");
+  private static String party(TopicQuestion query) {
+    return query.client().mount() == null ? query.client().network() : query.value("mountpoint");
   }
 
-  private Permissions send(TopicQuestion question, long queuedNanos, boolean isBackground)
+  private Permissions send(TopicQuestion query, long queuedNanos, boolean isBackground)
       throws IOException {
     long now = clock.nanos();
     if (Math.min(now - queuedNanos, now - lastResponseNanos) > timeout.toNanos()) {
@@ -107,12 +105,12 @@ final class PermissionRequests {
           "it responds too slowly for this many clients; raise pool-size or cache-time");
     }
     sent.incrementAndGet();
-    Permissions response = source.fetch(question);
+    Permissions response = source.fetch(query);
     lastResponseNanos = clock.nanos();
     response
         .problem()
         .ifPresent(
-            problem -> warn("{} has an invalid row for {}: {}", question, Remote.oneLine(problem)));
+            problem -> warn("{} has an invalid row for {}: {}", query, Remote.oneLine(problem)));
     return response;
   }
 
@@ -122,9 +120,9 @@ final class PermissionRequests {
     return new IOException(reason);
   }
 
-  private void warn(String format, TopicQuestion question, @Nullable String reason) {
+  private void warn(String format, TopicQuestion query, @Nullable String reason) {
     if (warnings.tryStart()) {
-      LOG.warn(format, name, Remote.oneLine(question.client().clientId()), reason);
+      LOG.warn(format, name, Remote.oneLine(query.client().clientId()), reason);
     }
   }
 

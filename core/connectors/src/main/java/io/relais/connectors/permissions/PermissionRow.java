@@ -113,11 +113,11 @@ public final class PermissionRow {
         word(columns, "action", "pub|publish|sub|subscribe|all", "publish, subscribe or all");
     if (action.startsWith("pub") || action.startsWith("sub")) {
       boolean isPublish = action.startsWith("pub");
-      conditions.add(question -> question.isPublish() == isPublish);
+      conditions.add(query -> query.isPublish() == isPublish);
     }
     String qos = word(columns, "qos", "[012, \"{}\\[\\]]*", "0, 1, 2 or a list of them");
     if (!qos.isEmpty()) {
-      conditions.add(question -> qos.indexOf('0' + question.qos()) >= 0);
+      conditions.add(query -> qos.indexOf('0' + query.qos()) >= 0);
     }
     String retain =
         action.startsWith("sub")
@@ -125,29 +125,29 @@ public final class PermissionRow {
             : word(columns, "retain", "|all|0|1|t|f|true|false", "true, false or all");
     if (!retain.isEmpty() && !retain.equals("all")) {
       boolean isRetained = retain.equals("1") || retain.startsWith("t");
-      conditions.add(question -> !question.isPublish() || question.retain() == isRetained);
+      conditions.add(query -> !query.isPublish() || query.retain() == isRetained);
     }
   }
 
   private void readClientConditions(Map<String, String> columns) {
-    readRegex(columns, "clientid_re", question -> question.client().ownId());
-    readRegex(columns, "username_re", question -> question.client().username());
+    readRegex(columns, "clientid_re", query -> query.client().ownId());
+    readRegex(columns, "username_re", query -> query.client().username());
     String addresses = columns.getOrDefault("ipaddr", "");
     if (!addresses.isEmpty()) {
       try {
         AddressRange range = AddressRange.parse(addresses.strip());
-        conditions.add(question -> range.contains(question.client().address()));
+        conditions.add(query -> range.contains(query.client().address()));
       } catch (IllegalArgumentException e) {
         noteProblem("ipaddr", addresses, "an address, or a range like 10.0.0.0/8");
       }
     }
     if (allows) { // zones and listeners have other names in EMQX, which must not lift a denial
       for (String name : List.of("zone", "listener")) {
-        String wanted = columns.getOrDefault(name, "");
-        if (!wanted.isEmpty()) {
-          conditions.add(question -> wanted.equals(question.value(name)));
+        String expected = columns.getOrDefault(name, "");
+        if (!expected.isEmpty()) {
+          conditions.add(query -> expected.equals(query.value(name)));
         }
-        readRegex(columns, name + "_re", question -> question.value(name));
+        readRegex(columns, name + "_re", query -> query.value(name));
       }
     }
   }
@@ -163,8 +163,8 @@ public final class PermissionRow {
       Pattern pattern = Regexes.compile(regex);
       bytes += REGEX_BYTES + 100L * regex.length();
       conditions.add(
-          question -> {
-            String text = subject.apply(question);
+          query -> {
+            String text = subject.apply(query);
             return text != null && pattern.matcher(text).find();
           });
     } catch (PatternSyntaxException e) {
@@ -201,17 +201,17 @@ public final class PermissionRow {
     return bytes;
   }
 
-  boolean appliesTo(TopicQuestion question) {
+  boolean appliesTo(TopicQuestion query) {
     if (allows && problem != null) {
       return false;
     }
     for (Predicate<TopicQuestion> condition : conditions) {
-      if (!condition.test(question)) {
+      if (!condition.test(query)) {
         return false;
       }
     }
     for (RowTopic topic : topics) {
-      if (topic.matches(question)) {
+      if (topic.matches(query)) {
         return true;
       }
     }

@@ -20,7 +20,7 @@ public interface PermissionSource extends AutoCloseable {
   List<String> dependsOn();
 
   /// @throws IOException with a sentence for the operator
-  Permissions fetch(TopicQuestion question) throws IOException;
+  Permissions fetch(TopicQuestion query) throws IOException;
 
   @Override
   void close();

@@ -17,7 +17,7 @@ public sealed interface Permissions {
     }
   }
 
-  Decision decide(TopicQuestion question);
+  Decision decide(TopicQuestion query);
 
   /// An estimate of its memory.
   long bytes();
@@ -35,7 +35,7 @@ public sealed interface Permissions {
     IGNORE;
 
     @Override
-    public Decision decide(TopicQuestion question) {
+    public Decision decide(TopicQuestion query) {
       return this;
     }
 
@@ -52,9 +52,9 @@ public sealed interface Permissions {
     }
 
     @Override
-    public Decision decide(TopicQuestion question) {
+    public Decision decide(TopicQuestion query) {
       for (PermissionRow row : rows) {
-        if (row.appliesTo(question)) {
+        if (row.appliesTo(query)) {
           return row.allows() ? Decision.ALLOW : Decision.DENY;
         }
       }
@@ -75,8 +75,8 @@ public sealed interface Permissions {
   /// Allows what each of its parts allows: one for each of [TopicQuestion#accesses].
   record Each(List<Rows> parts) implements Permissions {
     @Override
-    public Decision decide(TopicQuestion question) {
-      return parts.stream().allMatch(one -> one.decide(question) == Decision.ALLOW)
+    public Decision decide(TopicQuestion query) {
+      return parts.stream().allMatch(part -> part.decide(query) == Decision.ALLOW)
           ? Decision.ALLOW
           : Decision.IGNORE;
     }

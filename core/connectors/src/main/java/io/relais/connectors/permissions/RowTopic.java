@@ -87,13 +87,13 @@ final class RowTopic {
   }
 
   /// Messages are not checked one by one, so a row that denies a part of a filter denies all of it.
-  boolean matches(TopicQuestion question) {
-    Client client = question.client();
-    String own =
-        client.mount() == null ? question.topic() : client.mount().unmounted(question.topic());
+  boolean matches(TopicQuestion query) {
+    Client client = query.client();
+    String unmountedTopic =
+        client.mount() == null ? query.topic() : client.mount().unmounted(query.topic());
     // EMQX writes rows without the mount point. One that denies must not lose its effect here.
-    return !isWithinMount && matches(question.topic(), client)
-        || (isWithinMount || !allows) && matches(own, client);
+    return !isWithinMount && matches(query.topic(), client)
+        || (isWithinMount || !allows) && matches(unmountedTopic, client);
   }
 
   private boolean matches(String topic, Client client) {

@@ -38,9 +38,9 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
     return ask(new TopicQuestion(client, false, filter, qos, false), later);
   }
 
-  private Verdict ask(TopicQuestion question, Consumer<Verdict> later) {
-    var lookup = new Lookup(question, later);
-    return question.client().grant().rules() != null
+  private Verdict ask(TopicQuestion query, Consumer<Verdict> later) {
+    var lookup = new Lookup(query, later);
+    return query.client().grant().rules() != null
         ? lookup.decidedBy(
             "the acl from the client's login, which replaces authorization.sources,", Verdict.ALLOW)
         : lookup.ask(0);
@@ -56,8 +56,8 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
     private boolean mayRefresh;
     private int cachedSources; // a bit for each source whose response came from its cache
 
-    Lookup(TopicQuestion question, Consumer<Verdict> later) {
-      this.question = question;
+    Lookup(TopicQuestion query, Consumer<Verdict> later) {
+      this.question = query;
       this.later = later;
       isBackground = later instanceof BackgroundCheck;
       mayRefresh = !isBackground;

@@ -51,7 +51,8 @@ public record TopicQuestion(
   /// @return the placeholders in a text
   /// @throws IllegalArgumentException if one is not among the known
   public static List<String> namesIn(String template, List<String> known) {
-    List<String> names = PLACEHOLDER.matcher(template).results().map(one -> one.group(1)).toList();
+    List<String> names =
+        PLACEHOLDER.matcher(template).results().map(match -> match.group(1)).toList();
     if (!known.containsAll(names)) {
       throw new IllegalArgumentException(
           "has an unknown placeholder; use "
@@ -68,7 +69,7 @@ public record TopicQuestion(
   public static String fill(String template, UnaryOperator<String> values) {
     return PLACEHOLDER
         .matcher(template)
-        .replaceAll(one -> Matcher.quoteReplacement(values.apply(one.group(1))));
+        .replaceAll(match -> Matcher.quoteReplacement(values.apply(match.group(1))));
   }
 
   /// Empty if the client has none.

@@ -96,19 +96,20 @@ class DirectorySourceTest {
 
   @Test
   void a_flood_gets_few_connections_and_leaves_room_for_other_addresses() {
-    var serverAnswers = new CompletableFuture<Finding>();
-    try (var source = source(_ -> serverAnswers.join())) {
+    var serverResponse = new CompletableFuture<Finding>();
+    try (var source = source(_ -> serverResponse.join())) {
       List<CompletableFuture<Answer>> flood = new ArrayList<>();
 
       for (int i = 0; i < 600; i++) {
         flood.add(login(source, "192.0.2.1", "ann", "secret"));
       }
       var other = login(source, "192.0.2.2", "ann", "secret");
-      serverAnswers.complete(new Finding.Right());
+      serverResponse.complete(new Finding.Right());
 
       assertThat(reason(other)).isEqualTo(ReasonCode.SUCCESS);
-      assertThat(flood.subList(0, 500)).allMatch(one -> reason(one) == ReasonCode.SUCCESS);
-      assertThat(flood.subList(500, 600)).allMatch(one -> reason(one) == ReasonCode.SERVER_BUSY);
+      assertThat(flood.subList(0, 500)).allMatch(login -> reason(login) == ReasonCode.SUCCESS);
+      assertThat(flood.subList(500, 600))
+          .allMatch(login -> reason(login) == ReasonCode.SERVER_BUSY);
       assertThat(connections).hasValueLessThanOrEqualTo(9);
       assertThat(reason(login(source, "192.0.2.1", "ann", "secret"))).isEqualTo(ReasonCode.SUCCESS);
     }

@@ -21,7 +21,7 @@ class RequestsTest {
         Map.of(
             "retry-after", List.of(retryAfter), "date", List.of("Sun, 01 Mar 2020 10:00:00 GMT"));
     return Requests.Answer.of(status, HttpHeaders.of(headers, (_, _) -> true), "")
-        .outcome(said -> "status " + said.status());
+        .outcome(response -> "status " + response.status());
   }
 
   @ParameterizedTest

@@ -34,7 +34,7 @@ class PermissionRequestsTest {
         }
 
         @Override
-        public Permissions fetch(TopicQuestion question) throws IOException {
+        public Permissions fetch(TopicQuestion query) throws IOException {
           if (hangs) {
             clock.advance(TIMEOUT.plusMillis(1));
             throw new IOException("it did not answer in time");
@@ -70,7 +70,8 @@ class PermissionRequestsTest {
     tasks.forEach(Runnable::run);
 
     assertThat(waiting.getLast()).isCompletedExceptionally();
-    assertThat(background).allSatisfy(one -> assertThat(one).isCompletedWithValue(Decision.ALLOW));
+    assertThat(background)
+        .allSatisfy(request -> assertThat(request).isCompletedWithValue(Decision.ALLOW));
     assertThat(parties).hasSize(2);
   }
 

@@ -43,9 +43,9 @@ class PermissionRowTest {
     "ipaddr, '', ALLOW, DENY"
   })
   void a_row_can_be_limited_to_some_clients(
-      String column, String value, Decision ofAllowRow, Decision ofDenyRow) {
-    assertThat(decide(row("allow", column, value, "t"), "ann", "t")).isEqualTo(ofAllowRow);
-    assertThat(decide(row("deny", column, value, "t"), "ann", "t")).isEqualTo(ofDenyRow);
+      String column, String value, Decision allowRowDecision, Decision denyRowDecision) {
+    assertThat(decide(row("allow", column, value, "t"), "ann", "t")).isEqualTo(allowRowDecision);
+    assertThat(decide(row("deny", column, value, "t"), "ann", "t")).isEqualTo(denyRowDecision);
   }
 
   @ParameterizedTest
@@ -60,13 +60,13 @@ class PermissionRowTest {
     "qos, 1, a/b#, topic"
   })
   void an_invalid_row_never_allows_and_still_denies_its_own_topics(
-      String column, String value, String topic, String wrong) {
+      String column, String value, String topic, String invalidColumn) {
     PermissionRow denying = row("deny", column, value, topic);
 
     assertThat(decide(row("allow", column, value, topic), "ann", "a/b")).isEqualTo(Decision.IGNORE);
     assertThat(decide(denying, "ann", "a/b")).isEqualTo(Decision.DENY);
     assertThat(decide(denying, "ann", "other/b")).isEqualTo(Decision.IGNORE);
-    assertThat(denying.problem()).startsWith("a rule has the " + wrong);
+    assertThat(denying.problem()).startsWith("a rule has the " + invalidColumn);
   }
 
   @ParameterizedTest
@@ -100,9 +100,9 @@ class PermissionRowTest {
   void a_value_never_widens_an_allow_row_and_never_escapes_a_deny_row(
       String username, String filter, String topic, boolean isAllowed, boolean isDenied) {
     Client client = Client.unknown("pump-7", new InetSocketAddress(0)).withUsername(username);
-    var question = new TopicQuestion(client, true, topic, 1, false);
+    var query = new TopicQuestion(client, true, topic, 1, false);
 
-    assertThat(new RowTopic(filter, true).matches(question)).isEqualTo(isAllowed);
-    assertThat(new RowTopic(filter, false).matches(question)).isEqualTo(isDenied);
+    assertThat(new RowTopic(filter, true).matches(query)).isEqualTo(isAllowed);
+    assertThat(new RowTopic(filter, false).matches(query)).isEqualTo(isDenied);
   }
 }

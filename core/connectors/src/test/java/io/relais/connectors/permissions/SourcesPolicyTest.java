@@ -46,7 +46,7 @@ class SourcesPolicyTest {
           }
 
           @Override
-          public Permissions fetch(TopicQuestion question) throws IOException {
+          public Permissions fetch(TopicQuestion query) throws IOException {
             return Optional.ofNullable(answers.get(name))
                 .orElseThrow(() -> new IOException("it is away"));
           }
@@ -176,14 +176,15 @@ class SourcesPolicyTest {
   @Test
   void many_denied_clients_share_a_limit_that_spares_the_first_refresh() {
     answers.put("first", Decision.DENY);
-    var roomy = new SourcesPolicy(List.of(source("first", 1 << 20)), Verdict.DENY);
+    var largeCachePolicy = new SourcesPolicy(List.of(source("first", 1 << 20)), Verdict.DENY);
     for (int round = 0; round < 4; round++) {
-      IntStream.range(0, 100).forEach(i -> roomy.mayPublish(ANN, "t" + i, 1, false, late::add));
+      IntStream.range(0, 100)
+          .forEach(i -> largeCachePolicy.mayPublish(ANN, "t" + i, 1, false, late::add));
       work();
       clock.advance(Duration.ofSeconds(1));
     }
 
-    assertThat(roomy.sources().getFirst().requests())
+    assertThat(largeCachePolicy.sources().getFirst().requests())
         .isEqualTo(100 + 100 + 2 * CachedPermissions.REPEATED_REFRESHES_PER_SECOND);
   }
 
@@ -282,9 +283,9 @@ class SourcesPolicyTest {
   @ParameterizedTest
   @CsvSource({"no, all, a, permission", "deny, pubsub, a, action", "deny, all,, topic"})
   void a_row_that_is_not_understood_is_not_skipped(
-      String permission, String action, String filter, String wrong) {
+      String permission, String action, String filter, String invalidColumn) {
     assertThatThrownBy(() -> new PermissionRow(permission, action, filter, null, null))
-        .hasMessageStartingWith("a rule has the " + wrong);
+        .hasMessageStartingWith("a rule has the " + invalidColumn);
   }
 
   @ParameterizedTest

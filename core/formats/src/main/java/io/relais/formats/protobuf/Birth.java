@@ -48,12 +48,12 @@ public final class Birth {
   }
 
   private static void summarize(String prefix, List<Metric> metrics, StringBuilder lines) {
-    for (Metric one : metrics) {
-      if (!one.name().isEmpty() && lines.length() < SUMMARY_CHARS_MAX) {
-        String name = name(prefix, one);
-        lines.append(Objects.toString(one.alias(), "-")).append(' ').append(one.type());
+    for (Metric metric : metrics) {
+      if (!metric.name().isEmpty() && lines.length() < SUMMARY_CHARS_MAX) {
+        String name = name(prefix, metric);
+        lines.append(Objects.toString(metric.alias(), "-")).append(' ').append(metric.type());
         lines.append(' ').append(name).append('\n');
-        summarize(name + ".", one.members(), lines);
+        summarize(name + ".", metric.members(), lines);
       }
     }
   }
@@ -71,25 +71,27 @@ public final class Birth {
   }
 
   private void collect(String prefix, long outerMillis, List<Metric> metrics, List<Value> values) {
-    for (Metric one : metrics) {
-      BirthIndex.Line born = null;
-      String name = one.name().isEmpty() ? null : name(prefix, one);
-      if (name == null && one.alias() != null) {
-        born = index.withAlias(summary, one.alias());
-        name = born == null ? null : born.name();
-      } else if (name != null && one.type() == 0) {
-        born = index.withName(summary, name);
+    for (Metric metric : metrics) {
+      BirthIndex.Line declared = null;
+      String name = metric.name().isEmpty() ? null : name(prefix, metric);
+      if (name == null && metric.alias() != null) {
+        declared = index.withAlias(summary, metric.alias());
+        name = declared == null ? null : declared.name();
+      } else if (name != null && metric.type() == 0) {
+        declared = index.withName(summary, name);
       }
-      long millis = one.millis() == 0 ? outerMillis : one.millis();
+      long millis = metric.millis() == 0 ? outerMillis : metric.millis();
       if (name == null) {
         values.add(
-            new Value("alias " + one.alias(), millis, typed(one.type(), one.value()), false));
-      } else if (one.members().isEmpty()) {
-        int type = one.type() == 0 && born != null ? born.type() : one.type();
-        boolean mayBeNegative = one.value() instanceof Long bits && bits >>> 31 != 0;
-        values.add(new Value(name, millis, typed(type, one.value()), type != 0 || !mayBeNegative));
+            new Value(
+                "alias " + metric.alias(), millis, typed(metric.type(), metric.value()), false));
+      } else if (metric.members().isEmpty()) {
+        int type = metric.type() == 0 && declared != null ? declared.type() : metric.type();
+        boolean mayBeNegative = metric.value() instanceof Long bits && bits >>> 31 != 0;
+        values.add(
+            new Value(name, millis, typed(type, metric.value()), type != 0 || !mayBeNegative));
       } else {
-        collect(name + ".", millis, one.members(), values);
+        collect(name + ".", millis, metric.members(), values);
       }
     }
   }

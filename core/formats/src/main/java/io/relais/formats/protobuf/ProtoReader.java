@@ -149,7 +149,7 @@ public final class ProtoReader {
     return at - (int) count;
   }
 
-  private InvalidProtobufException invalid(String what) {
-    return new InvalidProtobufException(what + " at byte " + at);
+  private InvalidProtobufException invalid(String problem) {
+    return new InvalidProtobufException(problem + " at byte " + at);
   }
 }

@@ -36,7 +36,7 @@ public final class CipherSuites {
     List<String> named = names.stream().map(byName()::get).distinct().toList();
     List<String> chosen = new ArrayList<>(named);
     for (String suite : all()) {
-      if (named.stream().noneMatch(one -> isOfTls13(one) == isOfTls13(suite))) {
+      if (named.stream().noneMatch(namedSuite -> isOfTls13(namedSuite) == isOfTls13(suite))) {
         chosen.add(suite);
       }
     }

@@ -44,9 +44,10 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     List<X509Certificate> all = Pem.certificates(certificates);
     Pem.Block block = Pem.key(key, password);
     IOException first = null;
-    for (X509Certificate one : all) {
+    for (X509Certificate certificate : all) {
       try {
-        return new Identity(keyOf(one, certificates, block, key), List.of(one)).extended(all);
+        return new Identity(keyOf(certificate, certificates, block, key), List.of(certificate))
+            .extended(all);
       } catch (IOException other) {
         first = first == null ? other : first;
       }
@@ -114,8 +115,8 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
 
   private static boolean areOnePair(PrivateKey key, PublicKey publicKey, TlsFile file)
       throws IOException {
-    if (key instanceof RSAKey own && publicKey instanceof RSAKey other) {
-      return own.getModulus().equals(other.getModulus());
+    if (key instanceof RSAKey rsaKey && publicKey instanceof RSAKey other) {
+      return rsaKey.getModulus().equals(other.getModulus());
     }
     String algorithm =
         publicKey.getAlgorithm().equals("EC") ? "SHA256withECDSA" : publicKey.getAlgorithm();
@@ -140,7 +141,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   /// Adds the intermediate certificates that the chain lacks, as OpenSSL does. Clients have the
   /// root already.
   public Identity completedFrom(List<X509Certificate> authorities) {
-    return extended(authorities.stream().filter(one -> !isIssuedBy(one, one)).toList());
+    return extended(authorities.stream().filter(ca -> !isIssuedBy(ca, ca)).toList());
   }
 
   private Identity extended(List<X509Certificate> candidates) {
@@ -149,7 +150,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
       X509Certificate last = longer.getLast();
       X509Certificate issuer =
           candidates.stream()
-              .filter(one -> !longer.contains(one) && isIssuedBy(last, one))
+              .filter(candidate -> !longer.contains(candidate) && isIssuedBy(last, candidate))
               .findFirst()
               .orElse(null);
       if (issuer == null || isIssuedBy(last, last)) {

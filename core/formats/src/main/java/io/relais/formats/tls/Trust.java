@@ -23,8 +23,8 @@ public final class Trust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager checking;
   private final boolean anyHost;
 
-  private Trust(X509ExtendedTrustManager checking, boolean anyHost) {
-    this.checking = checking;
+  private Trust(X509ExtendedTrustManager delegate, boolean anyHost) {
+    this.checking = delegate;
     this.anyHost = anyHost;
   }
 
@@ -43,8 +43,8 @@ public final class Trust extends X509ExtendedTrustManager {
       if (authorities != null) {
         store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
-        for (X509Certificate one : authorities) {
-          store.setCertificateEntry("authority-" + store.size(), one);
+        for (X509Certificate ca : authorities) {
+          store.setCertificateEntry("authority-" + store.size(), ca);
         }
       }
       var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -55,8 +55,10 @@ public final class AuthenticationSources implements AutoCloseable {
       configuration
           .listeners()
           .forEach(
-              one ->
-                  listeners.put(one.name(), new OfListener(one.userSources(), one.passwordFile())));
+              listener ->
+                  listeners.put(
+                      listener.name(),
+                      new OfListener(listener.userSources(), listener.passwordFile())));
       return new Wanted(configuration.authentication(), listeners);
     }
 
@@ -75,16 +77,16 @@ public final class AuthenticationSources implements AutoCloseable {
       Map<Path, PasswordFile> files,
       List<AuthenticationSource> following,
       List<AutoCloseable> closeables) {
-    static Opened of(Wanted wanted, SourceOpener opener) throws IOException {
+    static Opened of(Wanted settings, SourceOpener opener) throws IOException {
       List<AutoCloseable> closeables = new ArrayList<>();
       Map<Path, PasswordFile> files = new HashMap<>();
-      for (Path path : wanted.passwordFiles()) {
+      for (Path path : settings.passwordFiles()) {
         files.put(path, new PasswordFile(path));
       }
       try {
-        List<AuthenticationSource> following = opener.open(wanted.shared, closeables);
+        List<AuthenticationSource> following = opener.open(settings.shared, closeables);
         closeables.addAll(files.values());
-        return new Opened(wanted, files, following, closeables);
+        return new Opened(settings, files, following, closeables);
       } catch (IOException | RuntimeException e) {
         Closeables.closeAll(closeables);
         throw e;
@@ -93,7 +95,7 @@ public final class AuthenticationSources implements AutoCloseable {
 
     List<AuthenticationSource> following(String listener) {
       Wanted.OfListener of = wanted.listeners.get(listener);
-      return following.stream().filter(one -> of != null && of.asks(one)).toList();
+      return following.stream().filter(source -> of != null && of.asks(source)).toList();
     }
   }
 
@@ -163,37 +165,37 @@ public final class AuthenticationSources implements AutoCloseable {
     all.addAll(now.following);
     Map<String, List<AuthenticationSource>> byListener = new HashMap<>();
     now.wanted.listeners.forEach(
-        (listener, wanted) -> {
-          List<AuthenticationSource> asked =
-              new ArrayList<>(wanted.sources.isEmpty() ? List.of() : first);
-          PasswordFile own = now.files.get(wanted.passwordFile);
-          if (own != null) {
-            asked.add(ownUsers(listener, own));
-            all.add(asked.getLast());
-          } else if (wanted.asks(users())) {
-            asked.add(users());
+        (listener, settings) -> {
+          List<AuthenticationSource> listenerSources =
+              new ArrayList<>(settings.sources.isEmpty() ? List.of() : first);
+          PasswordFile listenerFile = now.files.get(settings.passwordFile);
+          if (listenerFile != null) {
+            listenerSources.add(ownUsers(listener, listenerFile));
+            all.add(listenerSources.getLast());
+          } else if (settings.asks(users())) {
+            listenerSources.add(users());
           }
-          asked.addAll(now.following(listener));
-          byListener.put(listener, asked);
+          listenerSources.addAll(now.following(listener));
+          byListener.put(listener, listenerSources);
         });
     authentication.change(all, byListener);
     now.files.values().forEach(file -> file.watch(names -> removed.accept(names)));
   }
 
   private BuiltInUsers ownUsers(String listener, PasswordFile file) {
-    var own =
+    var listenerUsers =
         BuiltInUsers.ofListener(listener, file, passwords, !opened.following(listener).isEmpty());
-    own.limitWrongPasswords(opened.wanted.shared.wrongPasswords());
+    listenerUsers.limitWrongPasswords(opened.wanted.shared.wrongPasswords());
     if (salts != null) {
-      own.acceptScram(salts);
+      listenerUsers.acceptScram(salts);
     }
-    return own;
+    return listenerUsers;
   }
 
-  /// @param told gets the users that were deleted from a password file, to disconnect their
+  /// @param callback gets the users that were deleted from a password file, to disconnect their
   ///   clients. Any thread
-  public void onRemoved(Consumer<Collection<String>> told) {
-    removed = told;
+  public void onRemoved(Consumer<Collection<String>> callback) {
+    removed = callback;
   }
 
   public BuiltInUsers users() {
@@ -238,8 +240,8 @@ public final class AuthenticationSources implements AutoCloseable {
 
   /// @throws IOException with the file that causes the problem. Then nothing has changed
   public Prepared prepare(Configuration configuration) throws IOException {
-    Wanted wanted = Wanted.of(configuration);
-    return new Prepared(wanted.equals(opened.wanted) ? null : Opened.of(wanted, opener));
+    Wanted desired = Wanted.of(configuration);
+    return new Prepared(desired.equals(opened.wanted) ? null : Opened.of(desired, opener));
   }
 
   private void retire(List<AutoCloseable> old) {

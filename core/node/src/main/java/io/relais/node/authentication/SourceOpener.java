@@ -40,17 +40,17 @@ public record SourceOpener(Passwords passwords, RunningPlugins plugins) {
       closedAfter.add(source);
       sources.add(source);
     }
-    for (Directory.Settings one :
+    for (Directory.Settings settings :
         configuration.directories().values().stream()
             .sorted(Comparator.comparingInt(Directory.Settings::rank))
             .toList()) {
       var source =
-          DirectorySource.start(one.directory(), passwords, configuration.wrongPasswords());
+          DirectorySource.start(settings.directory(), passwords, configuration.wrongPasswords());
       closedAfter.add(source);
       sources.add(source);
     }
-    for (var one : configuration.authenticators().entrySet()) {
-      GuardedAuthenticator source = plugins.open(one.getKey(), one.getValue());
+    for (var entry : configuration.authenticators().entrySet()) {
+      GuardedAuthenticator source = plugins.open(entry.getKey(), entry.getValue());
       closedAfter.add(source);
       sources.add(source);
     }

@@ -43,7 +43,8 @@ public final class Isolation implements Feature {
           .forEach(
               (key, value) -> {
                 if (key.equals("webhooks")) {
-                  value.forEach(one -> names.add("webhook " + one.path("name").asString("")));
+                  value.forEach(
+                      webhook -> names.add("webhook " + webhook.path("name").asString("")));
                 } else if (key.matches(
                     "(bridges|telemetry\\.(sinks|sources))\\..*|.*\\.(url|jwks)")) {
                   names.add(key);

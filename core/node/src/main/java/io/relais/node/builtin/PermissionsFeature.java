@@ -39,8 +39,8 @@ public final class PermissionsFeature implements Feature {
   public PermissionsFeature(FeatureContext context) throws IOException {
     this.context = context;
     AuthorizationConfiguration keys = context.configuration().authorization();
-    for (PermissionSection one : keys.sources()) {
-      open(one);
+    for (PermissionSection section : keys.sources()) {
+      open(section);
     }
     if (!sources.isEmpty()) {
       context
@@ -136,10 +136,12 @@ public final class PermissionsFeature implements Feature {
 
   private List<Trouble> troubles() {
     List<Trouble> all = new ArrayList<>();
-    for (CachedPermissions one : sources) {
-      String why = one.problem();
-      if (why != null) {
-        all.add(new Trouble(FAILING, one.name(), one.name() + " returned no decision: " + why));
+    for (CachedPermissions source : sources) {
+      String reason = source.problem();
+      if (reason != null) {
+        all.add(
+            new Trouble(
+                FAILING, source.name(), source.name() + " returned no decision: " + reason));
       }
     }
     return all;

@@ -34,9 +34,11 @@ public final class ReloadFeature implements Feature {
         () ->
             Stream.ofNullable(reloads.problem())
                 .map(
-                    why ->
+                    reason ->
                         new Trouble(
-                            FAILED, null, "The node is still using its old configuration: " + why))
+                            FAILED,
+                            null,
+                            "The node is still using its old configuration: " + reason))
                 .toList());
     context.metrics(
         meters ->

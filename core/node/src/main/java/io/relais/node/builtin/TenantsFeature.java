@@ -64,7 +64,7 @@ public final class TenantsFeature implements Feature {
         new FormerMemberEndpoints(members, context.running(), context.api().audit())::addTo);
     context.alarms(
         TenantAlarms.KINDS, new TenantAlarms(access, rules, context.running())::troubles);
-    context.metrics(meters -> access.tenancy().all().forEach(one -> measure(one, meters)));
+    context.metrics(meters -> access.tenancy().all().forEach(tenant -> measure(tenant, meters)));
     context.limits(this::limits);
   }
 
@@ -86,10 +86,10 @@ public final class TenantsFeature implements Feature {
         limits.queueFull() == QueueFull.DROP_OLDEST
             && ChangedDefaults.TENANT_EVICTION.resolve(limits.tenantEviction(), store)
             && store.format() >= ClusterFormats.FIFTH;
-    Tenancy.Settings wanted = TenancySettings.of(configuration, evicts, members);
-    return wanted.equals(access.tenancy().settings())
+    Tenancy.Settings desired = TenancySettings.of(configuration, evicts, members);
+    return desired.equals(access.tenancy().settings())
         ? CompletableFuture.completedFuture(true)
-        : access.setTenancy(wanted);
+        : access.setTenancy(desired);
   }
 
   @Override
@@ -101,20 +101,20 @@ public final class TenantsFeature implements Feature {
 
   private Items<TenantStatus> list(Call call) {
     NavigableMap<String, TenantStatus> all = new TreeMap<>();
-    for (Tenant one : access.tenancy().all()) {
-      TenantSettings keys = one.settings();
+    for (Tenant tenant : access.tenancy().all()) {
+      TenantSettings keys = tenant.settings();
       all.put(
           keys.name(),
           new TenantStatus(
               keys.name(),
               keys.mount().prefix(),
-              one.connections(),
+              tenant.connections(),
               keys.connections(),
-              one.stored().sessions(),
+              tenant.stored().sessions(),
               keys.sessions(),
-              one.stored().bytes(),
+              tenant.stored().bytes(),
               keys.storedBytes(),
-              one.stored().queues(),
+              tenant.stored().queues(),
               keys.queues()));
     }
     return Pages.of(all.navigableKeySet(), call, all::get);
@@ -147,15 +147,16 @@ public final class TenantsFeature implements Feature {
 
   private List<LimitCount> limits() {
     List<LimitCount> all = new ArrayList<>();
-    for (Tenant one : access.tenancy().all()) {
-      String key = "tenants." + one.settings().name() + ".";
+    for (Tenant tenant : access.tenancy().all()) {
+      String key = "tenants." + tenant.settings().name() + ".";
       all.add(
           new LimitCount(
-              key + "connections", one.count(Tenant.Count.REFUSED_CONNECTIONS), REFUSES));
-      all.add(new LimitCount(key + "sessions", one.count(Tenant.Count.REFUSED_SESSIONS), REFUSES));
-      all.add(new LimitCount(key + "queues", one.count(Tenant.Count.REFUSED_QUEUES), REFUSES));
-      long evicted = one.count(Tenant.Count.EVICTED_MESSAGES);
-      long refused = one.count(Tenant.Count.REFUSED_MESSAGES);
+              key + "connections", tenant.count(Tenant.Count.REFUSED_CONNECTIONS), REFUSES));
+      all.add(
+          new LimitCount(key + "sessions", tenant.count(Tenant.Count.REFUSED_SESSIONS), REFUSES));
+      all.add(new LimitCount(key + "queues", tenant.count(Tenant.Count.REFUSED_QUEUES), REFUSES));
+      long evicted = tenant.count(Tenant.Count.EVICTED_MESSAGES);
+      long refused = tenant.count(Tenant.Count.REFUSED_MESSAGES);
       all.add(
           new LimitCount(
               key + "stored-bytes",

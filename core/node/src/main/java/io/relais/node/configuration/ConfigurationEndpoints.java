@@ -84,12 +84,13 @@ public final class ConfigurationEndpoints {
 
   /// Only those of the newest revision are in use.
   private ConfigurationRevision replaceSecrets(
-      ConfigurationRevision one, SecretFields.Replacement each) {
-    boolean isOld = revisions.hasNewerThan(one.number());
+      ConfigurationRevision revision, SecretFields.Replacement replacement) {
+    boolean isOld = revisions.hasNewerThan(revision.number());
     return shown(
-        one,
+        revision,
         secrets.replace(
-            Revisions.values(one), (name, secret) -> each.of(isOld ? null : name, secret)));
+            Revisions.values(revision),
+            (name, secret) -> replacement.of(isOld ? null : name, secret)));
   }
 
   /// The values that the API has set, for an administrator to edit.
@@ -177,23 +178,23 @@ public final class ConfigurationEndpoints {
     return Pages.of(keys.navigableKeySet(), call, keys::get);
   }
 
-  private static @Nullable ConfigurationRevision inList(@Nullable ConfigurationRevision one) {
-    return one == null ? null : shown(one, null);
+  private static @Nullable ConfigurationRevision inList(@Nullable ConfigurationRevision revision) {
+    return revision == null ? null : shown(revision, null);
   }
 
-  private ConfigurationRevision shown(ConfigurationRevision one) {
+  private ConfigurationRevision shown(ConfigurationRevision revision) {
     Map<String, JsonNode> values = new TreeMap<>();
     secrets
-        .usable(Revisions.values(one))
+        .usable(Revisions.values(revision))
         .forEach((key, value) -> values.put(key, running.shown(key, value)));
-    return shown(one, values);
+    return shown(revision, values);
   }
 
   /// Old revisions may contain whole URLs.
   private static ConfigurationRevision shown(
-      ConfigurationRevision one, @Nullable Map<String, JsonNode> values) {
+      ConfigurationRevision revision, @Nullable Map<String, JsonNode> values) {
     List<ConfigurationChange> changes =
-        one.changes().stream()
+        revision.changes().stream()
             .map(
                 change ->
                     new ConfigurationChange(
@@ -203,7 +204,13 @@ public final class ConfigurationEndpoints {
                         change.effect()))
             .toList();
     return new ConfigurationRevision(
-        one.number(), one.at(), one.by(), one.address(), one.reverted(), changes, values);
+        revision.number(),
+        revision.at(),
+        revision.by(),
+        revision.address(),
+        revision.reverted(),
+        changes,
+        values);
   }
 
   private static @Nullable String shown(@Nullable String value) {
@@ -241,8 +248,8 @@ public final class ConfigurationEndpoints {
         .changes()
         .forEach(
             (key, value) -> {
-              boolean takenBack = value == null || value.isNull();
-              if (takenBack) {
+              boolean isReset = value == null || value.isNull();
+              if (isReset) {
                 check.require(values.remove(key) != null, key, "was not set through the API");
               } else {
                 check.none(key, running.problemWithSetting(key, value));
@@ -314,29 +321,32 @@ public final class ConfigurationEndpoints {
   }
 
   private ConfigurationResult set(
-      Call call, Map<String, JsonNode> wanted, @Nullable Long reverted) {
-    Map<String, JsonNode> values = new TreeMap<>(wanted);
-    Map<String, JsonNode> inForce = revisions.values();
+      Call call, Map<String, JsonNode> requested, @Nullable Long reverted) {
+    Map<String, JsonNode> values = new TreeMap<>(requested);
+    Map<String, JsonNode> currentValues = revisions.values();
     // Old revisions may contain keys that the API cannot set. They stay only while in force.
     values
         .entrySet()
         .removeIf(
-            one ->
-                !one.getValue().equals(inForce.get(one.getKey()))
-                    && running.problemWithSetting(one.getKey(), one.getValue()) != null);
+            entry ->
+                !entry.getValue().equals(currentValues.get(entry.getKey()))
+                    && running.problemWithSetting(entry.getKey(), entry.getValue()) != null);
     Prepared next = prepare(values, call.caller(), call.address(), reverted);
     TenantMembers.Plan reviewed =
         review.review(next.plan.configuration(), call.flag(ALLOW_ORPHANS));
-    ConfigurationRevision made = next.revision;
+    ConfigurationRevision newRevision = next.revision;
     List<ConfigurationChange> changes = next.changes;
-    long last = made.number() - 1;
-    if (call.flag(DRY_RUN) || values.equals(inForce)) {
+    long last = newRevision.number() - 1;
+    if (call.flag(DRY_RUN) || values.equals(currentValues)) {
       return told(
-          values.equals(inForce) && last > 0 ? (Long) last : null, changes, reviewed.warnings());
+          values.equals(currentValues) && last > 0 ? (Long) last : null,
+          changes,
+          reviewed.warnings());
     }
-    applyAndStore(next, () -> revisions.add(made, reviewed.records(), DocumentStore.of(broker)));
+    applyAndStore(
+        next, () -> revisions.add(newRevision, reviewed.records(), DocumentStore.of(broker)));
     audit.note(call, side(changes, true), side(changes, false));
-    return told(made.number(), changes, reviewed.warnings());
+    return told(newRevision.number(), changes, reviewed.warnings());
   }
 
   /// A valid change that is neither applied nor stored.
@@ -379,15 +389,15 @@ public final class ConfigurationEndpoints {
     apply(next.plan);
     try {
       storing.run();
-    } catch (ApiException notKept) {
-      ConfigurationRevision holds = revisions.newest();
+    } catch (ApiException storeFailure) {
+      ConfigurationRevision newest = revisions.newest();
       apply(
           fit(
               () ->
-                  holds == null
+                  newest == null
                       ? running.plan(0, Map.of())
-                      : running.plan(holds.number(), Revisions.values(holds))));
-      throw notKept;
+                      : running.plan(newest.number(), Revisions.values(newest))));
+      throw storeFailure;
     }
   }
 

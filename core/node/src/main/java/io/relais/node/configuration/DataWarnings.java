@@ -58,10 +58,10 @@ final class DataWarnings {
   }
 
   private void compareTenants(List<TenantSettings> tenantsWithData) {
-    Set<Mount> kept =
+    Set<Mount> remainingMounts =
         TenancySettings.tenants(to, false).stream().map(TenantSettings::mount).collect(toSet());
     for (TenantSettings tenant : tenantsWithData) {
-      if (!kept.contains(tenant.mount())) {
+      if (!remainingMounts.contains(tenant.mount())) {
         warnings.add(
             ("The sessions, queues and retained messages of the tenant %1$s stay under %2$s, and"
                     + " the next tenant with that mount point gets them. To keep them in a renamed"

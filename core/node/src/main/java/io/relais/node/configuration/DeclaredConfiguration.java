@@ -69,8 +69,8 @@ record DeclaredConfiguration(
 
   private void flatten(String key, JsonNode value, Map<String, JsonNode> all) {
     if (key.equals(WEBHOOKS) && value.isArray()) {
-      for (JsonNode one : value) {
-        putOnce(WebhookEntries.of(one), one, all);
+      for (JsonNode webhook : value) {
+        putOnce(WebhookEntries.of(webhook), webhook, all);
       }
     } else if (value.isObject()
         && !value.isEmpty()
@@ -89,18 +89,18 @@ record DeclaredConfiguration(
 
   /// Webhooks are stored as one list, but declared one by one.
   private static Map<String, JsonNode> withWholeWebhooks(
-      Map<String, JsonNode> wanted, Set<String> removed, Map<String, JsonNode> before) {
+      Map<String, JsonNode> declared, Set<String> removed, Map<String, JsonNode> before) {
     Predicate<String> isWebhook = WebhookEntries::isEntry;
-    if (Stream.concat(wanted.keySet().stream(), removed.stream()).noneMatch(isWebhook)) {
-      return wanted;
+    if (Stream.concat(declared.keySet().stream(), removed.stream()).noneMatch(isWebhook)) {
+      return declared;
     }
     Map<String, JsonNode> webhooks = new LinkedHashMap<>();
     before
         .getOrDefault(WEBHOOKS, Json.MAPPER.missingNode())
-        .forEach(one -> webhooks.put(WebhookEntries.of(one), one));
+        .forEach(webhook -> webhooks.put(WebhookEntries.of(webhook), webhook));
     webhooks.keySet().removeAll(removed);
     Map<String, JsonNode> keys = new TreeMap<>();
-    wanted.forEach((key, value) -> (isWebhook.test(key) ? webhooks : keys).put(key, value));
+    declared.forEach((key, value) -> (isWebhook.test(key) ? webhooks : keys).put(key, value));
     keys.put(WEBHOOKS, Json.MAPPER.createArrayNode().addAll(webhooks.values()));
     return keys;
   }
@@ -122,13 +122,13 @@ record DeclaredConfiguration(
   }
 
   @Override
-  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+  public void plan(Map<String, JsonNode> declared, Set<String> removed, ChangeSet changes) {
     synchronized (calls) {
       Map<String, JsonNode> before = revisions.values();
       Map<String, JsonNode> values = new TreeMap<>(before);
       values.keySet().removeAll(removed);
       changes.each(
-          withWholeWebhooks(wanted, removed, before),
+          withWholeWebhooks(declared, removed, before),
           JsonNode.class,
           (key, value) -> values.putAll(checked(key, value, before)));
       changes.each(

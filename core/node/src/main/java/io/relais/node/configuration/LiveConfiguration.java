@@ -134,14 +134,14 @@ public final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized @Nullable String unappliedLimits() {
-    Map<String, String> held = heldLimits();
-    Map<String, Setting> own = held.isEmpty() ? Map.of() : byKey(wanted);
+    Map<String, String> clusterLimits = heldLimits();
+    Map<String, Setting> local = clusterLimits.isEmpty() ? Map.of() : byKey(wanted);
     List<String> all = new ArrayList<>();
-    held.forEach(
+    clusterLimits.forEach(
         (key, value) ->
             all.add(
                 "%s is %s in the cluster, but %s on this node"
-                    .formatted(key, value, value(own.get(key), false))));
+                    .formatted(key, value, value(local.get(key), false))));
     return all.isEmpty() ? null : String.join(", ", all);
   }
 
@@ -160,19 +160,20 @@ public final class LiveConfiguration implements RunningConfiguration {
     heldLimits()
         .forEach(
             (key, value) ->
-                now.computeIfPresent(key, (unused, own) -> new Setting(key, value, own.origin())));
+                now.computeIfPresent(
+                    key, (unused, local) -> new Setting(key, value, local.origin())));
     Set<String> names = new LinkedHashSet<>(now.keySet());
     names.addAll(before.keySet());
     List<ConfigurationKey> keys = new ArrayList<>();
     for (String name : names) {
       KnownKey known = known(name, now.containsKey(name) ? now : before);
       Setting next = now.get(name);
-      boolean waits = known.effect() == Effect.RESTART;
-      Setting shown = waits ? before.get(name) : next;
+      boolean needsRestart = known.effect() == Effect.RESTART;
+      Setting shown = needsRestart ? before.get(name) : next;
       if (shown == null && next == null) {
         continue; // an entry of a list that is shorter now
       }
-      keys.add(told(known, shown, waits ? next : shown, whole));
+      keys.add(told(known, shown, needsRestart ? next : shown, whole));
     }
     return keys;
   }
@@ -296,11 +297,12 @@ public final class LiveConfiguration implements RunningConfiguration {
   private static Optional<Origin> origin(Loaded loaded, String key) {
     String prefix = key + ".";
     return loaded.settings().stream()
-        .filter(one -> !(one.origin() instanceof Origin.Standard))
-        .filter(one -> one.key().equals(key) || one.key().startsWith(prefix))
+        .filter(setting -> !(setting.origin() instanceof Origin.Standard))
+        .filter(setting -> setting.key().equals(key) || setting.key().startsWith(prefix))
         .filter(
-            one ->
-                one.origin() instanceof Origin.InFile || !TENANT_LIMIT.matcher(one.key()).matches())
+            setting ->
+                setting.origin() instanceof Origin.InFile
+                    || !TENANT_LIMIT.matcher(setting.key()).matches())
         .map(Setting::origin)
         .findFirst();
   }
@@ -326,9 +328,10 @@ public final class LiveConfiguration implements RunningConfiguration {
     if (store.isShared()) {
       // Not the plan's changes: a value that equals the default changes nothing, but is stored.
       Map<String, JsonNode> before = stored(schema, store, keyring).values();
-      for (Map.Entry<String, JsonNode> one : values.entrySet()) {
-        if (!one.getValue().equals(before.get(one.getKey()))) {
-          String key = schema.newKeyIn(one.getKey(), one.getValue(), store.format()).orElse(null);
+      for (Map.Entry<String, JsonNode> entry : values.entrySet()) {
+        if (!entry.getValue().equals(before.get(entry.getKey()))) {
+          String key =
+              schema.newKeyIn(entry.getKey(), entry.getValue(), store.format()).orElse(null);
           if (key != null) {
             throw new ConfigRejectedException(
                 List.of(new FieldError(key, "cannot be set: " + Store.NOT_FINALIZED)));
@@ -357,20 +360,23 @@ public final class LiveConfiguration implements RunningConfiguration {
   /// The keys that the API has set, and that are not among the stored values.
   public static List<String> leftOut(Stored stored, Store store) {
     ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
-    Set<String> holding = stored.values().keySet();
+    Set<String> inEffect = stored.values().keySet();
     return newest == null || newest.values() == null
         ? List.of()
-        : newest.values().keySet().stream().filter(key -> !holding.contains(key)).sorted().toList();
+        : newest.values().keySet().stream()
+            .filter(key -> !inEffect.contains(key))
+            .sorted()
+            .toList();
   }
 
   /// A cluster ignores values for a single machine, which a node may have from before it joined.
   private static Stored stored(
       ConfigurationSchema schema, boolean isShared, long revision, Map<String, JsonNode> values) {
-    Map<String, JsonNode> holding = new HashMap<>(new SettingSecrets(schema).usable(values));
+    Map<String, JsonNode> inEffect = new HashMap<>(new SettingSecrets(schema).usable(values));
     if (isShared) {
-      holding.keySet().removeIf(key -> schema.problemWithSharing(key) != null);
+      inEffect.keySet().removeIf(key -> schema.problemWithSharing(key) != null);
     }
-    return new Stored(revision, holding);
+    return new Stored(revision, inEffect);
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class Reloads {
       LOG.info("Reloaded the configuration. Changed settings: {}", plan.changes().size());
       return;
     } catch (RunningConfiguration.ConfigRejectedException e) {
-      errors = e.errors().stream().map(one -> one.field() + ": " + one.message()).toList();
+      errors = e.errors().stream().map(error -> error.field() + ": " + error.message()).toList();
     } catch (IOException | ApiException e) {
       errors = List.of(String.valueOf(e.getMessage()));
     }
@@ -44,8 +44,8 @@ public final class Reloads {
     problem = null;
   }
 
-  public void onFailed(String why) {
-    problem = why;
+  public void onFailed(String reason) {
+    problem = reason;
   }
 
   /// Why the last reload has failed, or null.

@@ -143,7 +143,8 @@ public final class ChangeSet {
       planning.run();
     } catch (ApiException e) {
       List<FieldError> found = requireNonNullElse(e.problem().errors(), List.of());
-      found.forEach(one -> errors.add(new FieldError(join(place, one.field()), one.message())));
+      found.forEach(
+          error -> errors.add(new FieldError(join(place, error.field()), error.message())));
       if (found.isEmpty()) {
         errors.add(new FieldError(place, String.valueOf(e.getMessage())));
       }
@@ -187,8 +188,8 @@ public final class ChangeSet {
   private static Stream<String> only(
       Map<String, String> in, Map<String, String> notIn, String sign) {
     return in.entrySet().stream()
-        .filter(one -> !notIn.containsKey(one.getKey()))
-        .map(one -> sign + one.getValue());
+        .filter(entry -> !notIn.containsKey(entry.getKey()))
+        .map(entry -> sign + entry.getValue());
   }
 
   /// A line for each field and each item of a list, and how it may be shown.
@@ -200,14 +201,14 @@ public final class ChangeSet {
     }
     json.forEachEntry(
         (name, field) -> {
-          for (JsonNode one : field.isArray() ? field : List.of(field)) {
+          for (JsonNode element : field.isArray() ? field : List.of(field)) {
             lines.put(
-                name + one,
+                name + element,
                 name
                     + ": "
-                    + (SECRETS.contains(name) && !one.asString().isEmpty()
+                    + (SECRETS.contains(name) && !element.asString().isEmpty()
                         ? Declarable.KEPT
-                        : one.isString() ? WebService.shown(one.stringValue()) : one));
+                        : element.isString() ? WebService.shown(element.stringValue()) : element));
           }
         });
     return lines;
@@ -232,10 +233,10 @@ public final class ChangeSet {
   public boolean has(String action, String otherSection, String name) {
     return changes.stream()
         .anyMatch(
-            one ->
-                one.name().equals(name)
-                    && one.section().equals(otherSection)
-                    && one.action().equals(action));
+            change ->
+                change.name().equals(name)
+                    && change.section().equals(otherSection)
+                    && change.action().equals(action));
   }
 
   public void needsRestart(List<String> keys) {

@@ -30,12 +30,12 @@ public interface Declarable {
   }
 
   /// @param removed entries that were declared before. Somebody may have deleted them since
-  void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes);
+  void plan(Map<String, JsonNode> declared, Set<String> removed, ChangeSet changes);
 
   static void requireAtMost(
-      int limit, Set<String> existing, Set<String> wanted, Set<String> removed) {
+      int limit, Set<String> existing, Set<String> declared, Set<String> removed) {
     long count =
-        Stream.concat(existing.stream(), wanted.stream())
+        Stream.concat(existing.stream(), declared.stream())
             .distinct()
             .filter(name -> !removed.contains(name))
             .count();

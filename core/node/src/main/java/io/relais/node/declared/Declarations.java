@@ -40,7 +40,7 @@ public final class Declarations {
 
   public Declarations(DocumentStore store, List<Declarable> sections) {
     this.store = store;
-    sections.forEach(one -> this.sections.put(one.section(), one));
+    sections.forEach(section -> this.sections.put(section.section(), section));
   }
 
   public static boolean isDeclared(DocumentStore store, String section, String name) {
@@ -49,7 +49,8 @@ public final class Declarations {
 
   public JsonNode export() {
     ObjectNode all = Json.MAPPER.createObjectNode();
-    sections.forEach((name, one) -> all.set(name, ChangeSet.FILES.valueToTree(one.export())));
+    sections.forEach(
+        (name, section) -> all.set(name, ChangeSet.FILES.valueToTree(section.export())));
     // Without its empty list, the access rules would be missing from the declaration.
     return all.remove(
         sections.keySet().stream()
@@ -79,15 +80,15 @@ public final class Declarations {
     }
     Set<String> fresh = new HashSet<>();
     sections.forEach(
-        (name, one) ->
-            changes.inSection(name, () -> plan(one, declared.get(name), changes, fresh)));
+        (name, section) ->
+            changes.inSection(name, () -> plan(section, declared.get(name), changes, fresh)));
     if (changes.errors.isEmpty()) {
       changes.finalChecks.forEach(Runnable::run);
     }
     if (!changes.errors.isEmpty()) {
       throw ApiException.invalid(changes.errors);
     }
-    changes.changes.forEach(one -> fresh.remove(one.section() + "/" + one.name()));
+    changes.changes.forEach(change -> fresh.remove(change.section() + "/" + change.name()));
     fresh.removeIf(id -> id.endsWith("]")); // parts of a list, whose change is noted as a whole
     var difference =
         new Difference(
@@ -101,20 +102,20 @@ public final class Declarations {
 
   private void plan(
       Declarable section, @Nullable JsonNode given, ChangeSet changes, Set<String> fresh) {
-    Map<String, JsonNode> wanted = given == null ? Map.of() : section.entries(given);
+    Map<String, JsonNode> declared = given == null ? Map.of() : section.entries(given);
     String prefix = section.section() + "/";
     Set<String> removed = new TreeSet<>();
     store.texts(COLLECTION).tailMap(prefix).keySet().stream()
         .takeWhile(id -> id.startsWith(prefix))
         .forEach(id -> removed.add(id.substring(prefix.length())));
-    for (String name : wanted.keySet()) {
+    for (String name : declared.keySet()) {
       if (!removed.remove(name)) {
         fresh.add(prefix + name);
         changes.add(() -> new Command.PutDocument(COLLECTION, prefix + name, false, "true"));
       }
     }
     removed.forEach(name -> changes.add(() -> new Command.DropDocument(COLLECTION, prefix + name)));
-    section.plan(wanted, removed, changes);
+    section.plan(declared, removed, changes);
   }
 
   private void apply(ChangeSet changes, @Nullable String version) {
@@ -127,7 +128,7 @@ public final class Declarations {
             ? new Command.PutDocument(COLLECTION, VERSION, true, "1")
             : new Command.ReplaceDocument(
                 COLLECTION, VERSION, version, Long.toString(Long.parseLong(version) + 1)));
-    changes.commands.forEach(one -> all.add(one.get()));
+    changes.commands.forEach(command -> all.add(command.get()));
     var together = new Command.Together(all);
     var encoded = new ByteWriter(1_024);
     CommandCodec.write(encoded, together);

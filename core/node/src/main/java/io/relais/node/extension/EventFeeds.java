@@ -32,8 +32,8 @@ final class EventFeeds implements ClientObserver {
   }
 
   @Override
-  public Object attach(Packet.Connect said) {
-    return PluginClient.Attachment.of(said);
+  public Object attach(Packet.Connect connect) {
+    return PluginClient.Attachment.of(connect);
   }
 
   @Override
@@ -43,17 +43,17 @@ final class EventFeeds implements ClientObserver {
 
   @Override
   public void onDisconnected(Client client, String cause) {
-    tell(client, cause, one -> new Event.Disconnected(one, cause));
+    tell(client, cause, pluginClient -> new Event.Disconnected(pluginClient, cause));
   }
 
   @Override
   public void onSubscribed(Client client, String filter, int qos) {
-    tell(client, filter, one -> new Event.Subscribed(one, filter, qos));
+    tell(client, filter, pluginClient -> new Event.Subscribed(pluginClient, filter, qos));
   }
 
   @Override
   public void onUnsubscribed(Client client, String filter) {
-    tell(client, filter, one -> new Event.Unsubscribed(one, filter));
+    tell(client, filter, pluginClient -> new Event.Unsubscribed(pluginClient, filter));
   }
 
   @Override

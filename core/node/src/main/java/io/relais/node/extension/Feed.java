@@ -45,21 +45,24 @@ final class Feed implements Broker.Listening {
 
   /// @param first runs before what was offered
   void start(Runnable first) {
-    Thread own =
+    Thread feedThread =
         Thread.ofPlatform().daemon().name("relais-subscription").unstarted(() -> run(first));
-    thread = own; // before the listener can ask for it
-    own.start();
+    thread = feedThread; // before the listener can ask for it
+    feedThread.start();
   }
 
   private void run(Runnable first) {
     try {
       first.run();
-      long told = 0;
+      long reportedDrops = 0;
       for (Item next = waiting.take(); next != END && !isClosed(); next = waiting.take()) {
         waitingBytes.addAndGet(-next.bytes);
-        if (dropped.get() > 2 * told) {
-          told = dropped.get();
-          LOG.warn("The listener of {} is too slow, and has missed {} calls so far", name, told);
+        if (dropped.get() > 2 * reportedDrops) {
+          reportedDrops = dropped.get();
+          LOG.warn(
+              "The listener of {} is too slow, and has missed {} calls so far",
+              name,
+              reportedDrops);
         }
         call(next.call);
       }
@@ -90,13 +93,15 @@ final class Feed implements Broker.Listening {
   /// The node has stopped. The listener gets a few seconds for what waits.
   void finish() {
     waiting.add(END);
-    Thread own = thread;
+    Thread feedThread = thread;
     try {
-      if (own != null && own != Thread.currentThread() && !own.join(FINISHING)) {
+      if (feedThread != null
+          && feedThread != Thread.currentThread()
+          && !feedThread.join(FINISHING)) {
         LOG.warn(
             "The listener of {} was interrupted, and will miss {} calls", name, waiting.size() - 1);
         close();
-        own.interrupt();
+        feedThread.interrupt();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -65,33 +65,35 @@ public record GuardedAuthenticator(
             null);
   }
 
-  private Answer answer(LoginAnswer said) {
-    String problem = Groups.problem(List.copyOf(said.groups()));
+  private Answer answer(LoginAnswer response) {
+    String problem = Groups.problem(List.copyOf(response.groups()));
     if (problem != null) {
       throw new IllegalArgumentException("The list of groups " + problem);
     }
     long endMillis =
-        said.expiresAt() == null || said.expiresAt().getEpochSecond() > Long.MAX_VALUE / 2_000
+        response.expiresAt() == null
+                || response.expiresAt().getEpochSecond() > Long.MAX_VALUE / 2_000
             ? Long.MAX_VALUE
-            : said.expiresAt().toEpochMilli();
-    return switch (said.decision()) {
+            : response.expiresAt().toEpochMilli();
+    return switch (response.decision()) {
       case ACCEPT ->
           endMillis <= guard.clock.millis()
               ? refusal("the login has expired")
               : new Answer.Accept(
-                  said.username(),
-                  new Grant(endMillis, null, said.groups(), Grant.Origin.ELSEWHERE));
-      case REFUSE -> refusal(Remote.oneLine(requireNonNullElse(said.reason(), "wrong password")));
+                  response.username(),
+                  new Grant(endMillis, null, response.groups(), Grant.Origin.ELSEWHERE));
+      case REFUSE ->
+          refusal(Remote.oneLine(requireNonNullElse(response.reason(), "wrong password")));
       case UNKNOWN -> Answer.ABSTAIN;
     };
   }
 
-  private Answer refusal(String why) {
+  private Answer refusal(String reason) {
     return new Answer.Refuse(
         ReasonCode.BAD_USER_NAME_OR_PASSWORD,
         guard.name().equals(HostExtensions.NAME)
-            ? why
-            : why + ", according to the plugin " + guard.name());
+            ? reason
+            : reason + ", according to the plugin " + guard.name());
   }
 
   @Override

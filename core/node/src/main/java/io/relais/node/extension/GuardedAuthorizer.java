@@ -42,9 +42,9 @@ record GuardedAuthorizer(
         later);
   }
 
-  private Verdict ask(String what, Callable<Boolean> question, Consumer<Verdict> later) {
+  private Verdict ask(String operation, Callable<Boolean> check, Consumer<Verdict> later) {
     guard
-        .call(authorizer, what, limit, question, Authorizer.TryLater.class)
+        .call(authorizer, operation, limit, check, Authorizer.TryLater.class)
         .whenComplete(
             (isAllowed, failure) ->
                 later.accept(

@@ -42,14 +42,14 @@ final class GuardedSink implements Sink {
     this.of = of;
   }
 
-  private <T> T call(String what, Call<T> call) throws IOException {
+  private <T> T call(String operation, Call<T> call) throws IOException {
     try {
       if (open == null) {
         open = of.guard.await("open", of.limit, of.settings::open);
         needsPoints = of.guard.await("needsPoints", of.limit, open::needsPoints);
       }
       Sink sink = open;
-      return of.guard.await(what, of.limit, () -> call.on(sink));
+      return of.guard.await(operation, of.limit, () -> call.on(sink));
     } catch (PluginGuard.Failure e) {
       close();
       throw e;

@@ -42,7 +42,7 @@ public record InstalledPlugin(
     String name = plugin.name();
     requireName(type.getName(), name);
     List<Extension> extensions = List.copyOf(plugin.extensions());
-    extensions.forEach(one -> requireName("An extension of " + name, one.name()));
+    extensions.forEach(extension -> requireName("An extension of " + name, extension.name()));
     boolean isBuiltIn =
         file == null && type.getName().matches("io\\.relais\\.(plugins|features|admin)\\..*");
     return new InstalledPlugin(
@@ -56,11 +56,11 @@ public record InstalledPlugin(
         extensions);
   }
 
-  private static void requireName(String whose, @Nullable String name) {
+  private static void requireName(String owner, @Nullable String name) {
     if (name == null || !NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "%s has the name '%s'; use 1 to 64 lower-case letters, digits and -"
-              .formatted(whose, name));
+              .formatted(owner, name));
     }
   }
 }

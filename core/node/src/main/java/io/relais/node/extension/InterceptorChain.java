@@ -27,9 +27,9 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
   }
 
   private int next(int from, String topic) {
-    String meant = DelayedTopic.inner(topic);
+    String targetTopic = DelayedTopic.inner(topic);
     int at = from;
-    while (at < links.size() && !Topics.matches(links.get(at).filter, meant)) {
+    while (at < links.size() && !Topics.matches(links.get(at).filter, targetTopic)) {
       at++;
     }
     return at;
@@ -37,15 +37,15 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
 
   @Override
   public void intercept(
-      Client client, Message message, int payloadBytesMax, Consumer<Result> then) {
-    pass(0, client, message, payloadBytesMax, then);
+      Client client, Message message, int payloadBytesMax, Consumer<Result> callback) {
+    pass(0, client, message, payloadBytesMax, callback);
   }
 
   private void pass(
-      int from, Client client, Message message, int payloadBytesMax, Consumer<Result> then) {
+      int from, Client client, Message message, int payloadBytesMax, Consumer<Result> callback) {
     int at = next(from, message.topic());
     if (at == links.size()) {
-      then.accept(new Passed(message));
+      callback.accept(new Passed(message));
       return;
     }
     Link link = links.get(at);
@@ -59,14 +59,14 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
         .whenComplete(
             (changed, failure) -> {
               if (failure == null) {
-                pass(at + 1, client, changed, payloadBytesMax, then);
+                pass(at + 1, client, changed, payloadBytesMax, callback);
               } else if (failure instanceof Interceptor.Refusal) {
-                then.accept(
+                callback.accept(
                     new Refused(
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                         Remote.oneLine(String.valueOf(failure.getMessage()))));
               } else { // the exception is not for the client
-                then.accept(new Failed("the plugin %s failed".formatted(link.guard.name())));
+                callback.accept(new Failed("the plugin %s failed".formatted(link.guard.name())));
               }
             });
   }
@@ -74,9 +74,9 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
   private Message changed(
       Interceptor interceptor, Client client, Message message, int payloadBytesMax)
       throws Exception {
-    String meant = DelayedTopic.inner(message.topic());
+    String targetTopic = DelayedTopic.inner(message.topic());
     long now = broker.get().nowMillis();
-    var given = PublishedMessages.toSpi(message, now).withTopic(meant);
+    var given = PublishedMessages.toSpi(message, now).withTopic(targetTopic);
     var result =
         Objects.requireNonNull(
             interceptor.intercept(new PluginClient(client, broker.get()), given),
@@ -84,12 +84,12 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
     if (result == given) {
       return message;
     }
-    if (!result.topic().equals(meant)
+    if (!result.topic().equals(targetTopic)
         && (result.topic().startsWith("$") || !Topics.isPortable(result.topic()))) {
       throw new IllegalArgumentException(
           "The new topic begins with $, or contains control characters");
     }
-    String delay = message.topic().substring(0, message.topic().length() - meant.length());
+    String delay = message.topic().substring(0, message.topic().length() - targetTopic.length());
     return PublishedMessages.fromSpi(
         result.withTopic(delay + result.topic()).withQos(message.qos()),
         message,

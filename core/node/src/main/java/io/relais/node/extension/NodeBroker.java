@@ -81,8 +81,8 @@ public final class NodeBroker implements Broker {
 
   @Override
   public CompletableFuture<Void> publishAsync(Message message) {
-    var own = own(message);
-    int bytes = Math.min(bytesMax, PUBLISH_BYTES + own.bytes());
+    var converted = own(message);
+    int bytes = Math.min(bytesMax, PUBLISH_BYTES + converted.bytes());
     try {
       if (!room.tryAcquire(bytes, ANSWER_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException(
@@ -94,7 +94,7 @@ public final class NodeBroker implements Broker {
     }
     CompletableFuture<?> answer;
     try {
-      answer = ask(() -> broker.messages().publish(own));
+      answer = ask(() -> broker.messages().publish(converted));
     } catch (RuntimeException e) {
       room.release(bytes);
       throw e;
@@ -197,11 +197,12 @@ public final class NodeBroker implements Broker {
       for (RetainedPage page = first;
           page != null;
           page = page.next() == null || feed.isClosed() ? null : retained(filter, page.next())) {
-        for (var one : page.messages()) {
+        for (var message : page.messages()) {
           feed.call(
               () ->
                   listener.accept(
-                      PublishedMessages.toSpi(one, nowMillis()).withOrigin(one.publisher(), true)));
+                      PublishedMessages.toSpi(message, nowMillis())
+                          .withOrigin(message.publisher(), true)));
         }
       }
     } catch (IllegalStateException e) {
@@ -239,7 +240,7 @@ public final class NodeBroker implements Broker {
   @Override
   public Optional<Client> client(String clientId) {
     return await(ask(() -> broker.clients().connected(clientId)))
-        .map(one -> new PluginClient(one, this));
+        .map(client -> new PluginClient(client, this));
   }
 
   @Override
@@ -264,7 +265,7 @@ public final class NodeBroker implements Broker {
                 unused ->
                     CompletableFuture.allOf(
                         List.copyOf(feeds).stream()
-                            .map(one -> one.caughtUp(waiter))
+                            .map(feed -> feed.caughtUp(waiter))
                             .toArray(CompletableFuture<?>[]::new)));
     try {
       done.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -276,11 +277,11 @@ public final class NodeBroker implements Broker {
 
   /// A broker that stops may never answer.
   @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
-  private <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> question) {
+  private <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> request) {
     requireRunning();
     CompletableFuture<T> answer;
     try {
-      answer = question.get();
+      answer = request.get();
     } catch (RejectedExecutionException e) {
       throw new IllegalStateException("The broker is closed", e);
     }
@@ -331,7 +332,8 @@ public final class NodeBroker implements Broker {
   public void close() {
     isClosed = true;
     unanswered.forEach(
-        one -> one.completeExceptionally(new IllegalStateException("The broker is closed")));
+        pending ->
+            pending.completeExceptionally(new IllegalStateException("The broker is closed")));
     answers.shutdown();
     feeds.forEach(Feed::finish);
   }

@@ -32,25 +32,25 @@ final class PluginClient implements io.relais.spi.Client {
       this.characters = characters;
     }
 
-    static Attachment of(Packet.Connect said) {
-      Properties properties = said.properties();
-      List<UserProperty> kept = new ArrayList<>();
+    static Attachment of(Packet.Connect packet) {
+      Properties properties = packet.properties();
+      List<UserProperty> userProperties = new ArrayList<>();
       int characters = 0;
-      for (var one : properties.userProperties()) {
-        int with = characters + one.name().length() + one.value().length();
-        if (with <= CHARACTERS_MAX && kept.size() < PROPERTIES_MAX) {
-          kept.add(new UserProperty(one.name(), one.value()));
+      for (var property : properties.userProperties()) {
+        int with = characters + property.name().length() + property.value().length();
+        if (with <= CHARACTERS_MAX && userProperties.size() < PROPERTIES_MAX) {
+          userProperties.add(new UserProperty(property.name(), property.value()));
           characters = with;
         }
       }
       return new Attachment(
           new Connect(
-              said.cleanStart(),
-              Duration.ofSeconds(said.keepAliveSeconds()),
+              packet.cleanStart(),
+              Duration.ofSeconds(packet.keepAliveSeconds()),
               Duration.ofSeconds(properties.longValue(Property.SESSION_EXPIRY_INTERVAL, 0)),
               properties.intValue(Property.RECEIVE_MAXIMUM, Connect.PLAIN.receiveMaximum()),
               properties.longValue(Property.MAXIMUM_PACKET_SIZE, Connect.PLAIN.maximumPacketSize()),
-              List.copyOf(kept)),
+              List.copyOf(userProperties)),
           characters);
     }
   }
@@ -63,7 +63,9 @@ final class PluginClient implements io.relais.spi.Client {
     this.client = client;
     this.broker = broker;
     attachment =
-        client.attachment() instanceof Attachment own ? own : new Attachment(Connect.PLAIN, 0);
+        client.attachment() instanceof Attachment existing
+            ? existing
+            : new Attachment(Connect.PLAIN, 0);
   }
 
   /// Of the texts that the client has chosen.

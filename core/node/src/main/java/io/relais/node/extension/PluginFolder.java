@@ -85,9 +85,9 @@ final class PluginFolder {
     List<InstalledPlugin> found = new ArrayList<>();
     try {
       registerDrivers(loader);
-      for (Plugin one : ServiceLoader.load(Plugin.class, loader)) {
+      for (Plugin instance : ServiceLoader.load(Plugin.class, loader)) {
         InstalledPlugin plugin =
-            InstalledPlugin.of(one, entry, Long.toHexString(digest.getValue()));
+            InstalledPlugin.of(instance, entry, Long.toHexString(digest.getValue()));
         for (var extension : plugin.extensions()) {
           var unused = extension.settings().getRecordComponents(); // fails if a class is missing
         }

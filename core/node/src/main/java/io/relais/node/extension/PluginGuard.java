@@ -71,20 +71,20 @@ public final class PluginGuard implements AutoCloseable {
 
   /// Does not wait.
   ///
-  /// @param what for messages, like `mayPublish`
+  /// @param operation for messages, like `mayPublish`
   /// @param expected an exception that is an answer of the plugin, and no failure
   /// @return fails with that, or with [Failure]
   <T> CompletableFuture<T> call(
       Object extension,
-      String what,
+      String operation,
       Duration limit,
       Callable<T> code,
       Class<? extends Exception> expected) {
     var answer = new CompletableFuture<T>();
     try {
       Future<?> running =
-          threadsOf(new Hook(extension.getClass(), what))
-              .submit(() -> run(what, code, expected, answer));
+          threadsOf(new Hook(extension.getClass(), operation))
+              .submit(() -> run(operation, code, expected, answer));
       Future<?> watch =
           timer.schedule(
               () -> {
@@ -92,7 +92,8 @@ public final class PluginGuard implements AutoCloseable {
                   answer.completeExceptionally(
                       note(
                           timeouts,
-                          "%s did not respond within %s".formatted(what, Units.duration(limit)),
+                          "%s did not respond within %s"
+                              .formatted(operation, Units.duration(limit)),
                           null));
                   running.cancel(true);
                 }
@@ -116,15 +117,15 @@ public final class PluginGuard implements AutoCloseable {
   }
 
   private HookThreads threadsOf(Hook hook) {
-    HookThreads own = threads.computeIfAbsent(hook, unused -> new HookThreads(factory));
+    HookThreads pool = threads.computeIfAbsent(hook, unused -> new HookThreads(factory));
     if (timer.isShutdown()) {
-      own.shutdown();
+      pool.shutdown();
     }
-    return own;
+    return pool;
   }
 
   private <T> void run(
-      String what,
+      String operation,
       Callable<T> code,
       Class<? extends Exception> expected,
       CompletableFuture<T> answer) {
@@ -133,7 +134,7 @@ public final class PluginGuard implements AutoCloseable {
       answer.complete(Objects.requireNonNull(code.call(), "it returned null"));
     } catch (Throwable e) { // also a class that is missing, or a stack overflow
       if (!answer.isDone()) {
-        answer.completeExceptionally(expected.isInstance(e) ? e : onThrown(what, e));
+        answer.completeExceptionally(expected.isInstance(e) ? e : onThrown(operation, e));
       }
     }
   }
@@ -141,9 +142,9 @@ public final class PluginGuard implements AutoCloseable {
   /// Waits for a call. If this thread is interrupted, so is the call.
   ///
   /// @throws IOException that of the code, which is not counted, or a [Failure]
-  <T> T await(String what, Duration limit, Callable<T> code)
+  <T> T await(String operation, Duration limit, Callable<T> code)
       throws IOException, InterruptedException {
-    CompletableFuture<T> answer = call(this, what, limit, code, IOException.class);
+    CompletableFuture<T> answer = call(this, operation, limit, code, IOException.class);
     try {
       return answer.get();
     } catch (ExecutionException e) {
@@ -154,11 +155,11 @@ public final class PluginGuard implements AutoCloseable {
   }
 
   /// Asks for a text that a record of settings has at hand.
-  String describe(String what, Supplier<String> code) {
+  String describe(String operation, Supplier<String> code) {
     try {
       return String.valueOf(code.get());
     } catch (RuntimeException | LinkageError e) {
-      return String.valueOf(onThrown(what, e).getMessage());
+      return String.valueOf(onThrown(operation, e).getMessage());
     }
   }
 
@@ -184,8 +185,8 @@ public final class PluginGuard implements AutoCloseable {
   }
 
   /// Counts an exception of the plugin.
-  Failure onThrown(String what, Throwable thrown) {
-    return note(failures, "%s threw %s".formatted(what, thrown), thrown);
+  Failure onThrown(String operation, Throwable thrown) {
+    return note(failures, "%s threw %s".formatted(operation, thrown), thrown);
   }
 
   private Failure note(AtomicLong counter, String problem, @Nullable Throwable cause) {

@@ -26,8 +26,8 @@ public final class Plugins {
   /// @throws IllegalArgumentException if two of them clash
   public static Plugins onClassPath() {
     Plugins found = NONE;
-    for (Plugin one : ServiceLoader.load(Plugin.class, Plugins.class.getClassLoader())) {
-      found = found.with(one);
+    for (Plugin plugin : ServiceLoader.load(Plugin.class, Plugins.class.getClassLoader())) {
+      found = found.with(plugin);
     }
     return found;
   }
@@ -43,8 +43,8 @@ public final class Plugins {
   /// @throws IllegalArgumentException if two of them clash
   public Plugins withFolder(Path folder) throws IOException {
     Plugins found = this;
-    for (InstalledPlugin one : PluginFolder.load(folder)) {
-      found = found.with(one);
+    for (InstalledPlugin plugin : PluginFolder.load(folder)) {
+      found = found.with(plugin);
     }
     return found;
   }
@@ -62,21 +62,21 @@ public final class Plugins {
             Stream.concat(all.stream(), Stream.of(added))
                 .sorted(Comparator.comparing(InstalledPlugin::name))
                 .toList());
-    for (Extension one : added.extensions()) {
-      ExtensionKind kind = ExtensionKind.of(one);
+    for (Extension extension : added.extensions()) {
+      ExtensionKind kind = ExtensionKind.of(extension);
       if (kind == ExtensionKind.OTHER && !added.isBuiltIn()) {
         throw new IllegalArgumentException(
             "%s of the plugin %s must implement the Settings interface of Sink, Source, Authenticator, Authorizer or Interceptor"
-                .formatted(one.settings().getName(), added.name()));
+                .formatted(extension.settings().getName(), added.name()));
       }
       if (kind != ExtensionKind.OTHER
           && next.extensions(kind.settings).stream()
-                  .filter(other -> other.name().equals(one.name()))
+                  .filter(other -> other.name().equals(extension.name()))
                   .count()
               > 1) {
         throw new IllegalArgumentException(
             "the plugin %s offers a %s named '%s', but that name is already in use"
-                .formatted(added.name(), kind.word(), one.name()));
+                .formatted(added.name(), kind.word(), extension.name()));
       }
     }
     return next;
@@ -93,15 +93,18 @@ public final class Plugins {
   /// Those whose settings implement an interface.
   public List<Extension> extensions(Class<?> point) {
     return all.stream()
-        .flatMap(one -> one.extensions().stream())
-        .filter(one -> point.isAssignableFrom(one.settings()))
+        .flatMap(plugin -> plugin.extensions().stream())
+        .filter(extension -> point.isAssignableFrom(extension.settings()))
         .toList();
   }
 
   /// The plugin that offers these settings.
   public InstalledPlugin ownerOf(Class<?> settings) {
     return all.stream()
-        .filter(plugin -> plugin.extensions().stream().anyMatch(one -> one.settings() == settings))
+        .filter(
+            plugin ->
+                plugin.extensions().stream()
+                    .anyMatch(extension -> extension.settings() == settings))
         .findFirst()
         .orElseThrow(() -> new IllegalStateException("No plugin offers " + settings));
   }

@@ -38,9 +38,9 @@ public final class RunningPlugins implements AutoCloseable {
     this.plugins = plugins;
     this.host = host;
     this.limit = limit;
-    for (InstalledPlugin one : plugins.all()) {
-      if (!one.isBuiltIn()) {
-        guards.put(one.name(), new PluginGuard(one.name(), one.loader()));
+    for (InstalledPlugin installed : plugins.all()) {
+      if (!installed.isBuiltIn()) {
+        guards.put(installed.name(), new PluginGuard(installed.name(), installed.loader()));
       }
     }
     if (host.authenticators().size() + host.authorizers().size() + host.interceptors().size() > 0) {
@@ -53,12 +53,12 @@ public final class RunningPlugins implements AutoCloseable {
   /// Gives the plugins their node.
   public void start(NodeBroker running) throws IOException {
     broker = running;
-    for (InstalledPlugin one : plugins.all()) {
-      Plugin plugin = one.plugin();
-      if (plugin != null && !one.isBuiltIn()) {
-        PluginGuard guard = guard(one.name());
+    for (InstalledPlugin installed : plugins.all()) {
+      Plugin plugin = installed.plugin();
+      if (plugin != null && !installed.isBuiltIn()) {
+        PluginGuard guard = guard(installed.name());
         await(
-            "The plugin " + one.name(),
+            "The plugin " + installed.name(),
             guard,
             () -> {
               plugin.onStart(running);
@@ -115,9 +115,13 @@ public final class RunningPlugins implements AutoCloseable {
   public List<AuthenticationSource> authenticatorsOfHost() {
     return host.authenticators().stream()
         .<AuthenticationSource>map(
-            one ->
+            authenticator ->
                 new GuardedAuthenticator(
-                    HostExtensions.NAME, one, guard(HostExtensions.NAME), limit, this::broker))
+                    HostExtensions.NAME,
+                    authenticator,
+                    guard(HostExtensions.NAME),
+                    limit,
+                    this::broker))
         .toList();
   }
 
@@ -125,13 +129,13 @@ public final class RunningPlugins implements AutoCloseable {
   public List<NamedPolicy> openAuthorizers(Map<String, Authorizer.Settings> configured)
       throws IOException {
     List<NamedPolicy> all = new ArrayList<>();
-    for (var one : configured.entrySet()) {
-      String key = "authorization." + one.getKey();
-      PluginGuard guard = guardOf(one.getValue());
-      all.add(policy(key, closedLater(await(key, guard, one.getValue()::open), guard), guard));
+    for (var entry : configured.entrySet()) {
+      String key = "authorization." + entry.getKey();
+      PluginGuard guard = guardOf(entry.getValue());
+      all.add(policy(key, closedLater(await(key, guard, entry.getValue()::open), guard), guard));
     }
-    for (Authorizer one : host.authorizers()) {
-      all.add(policy("the authorizer of the application", one, guard(HostExtensions.NAME)));
+    for (Authorizer authorizer : host.authorizers()) {
+      all.add(policy("the authorizer of the application", authorizer, guard(HostExtensions.NAME)));
     }
     return all;
   }
@@ -150,13 +154,13 @@ public final class RunningPlugins implements AutoCloseable {
   public @Nullable Interception openInterceptors(Map<String, Interceptor.Settings> configured)
       throws IOException {
     List<InterceptorChain.Link> links = new ArrayList<>();
-    for (var one : configured.entrySet()) {
-      String key = "interceptors." + one.getKey();
-      PluginGuard guard = guardOf(one.getValue());
-      links.add(link(key, closedLater(await(key, guard, one.getValue()::open), guard), guard));
+    for (var entry : configured.entrySet()) {
+      String key = "interceptors." + entry.getKey();
+      PluginGuard guard = guardOf(entry.getValue());
+      links.add(link(key, closedLater(await(key, guard, entry.getValue()::open), guard), guard));
     }
-    for (Interceptor one : host.interceptors()) {
-      links.add(link("An interceptor", one, guard(HostExtensions.NAME)));
+    for (Interceptor interceptor : host.interceptors()) {
+      links.add(link("An interceptor", interceptor, guard(HostExtensions.NAME)));
     }
     return links.isEmpty() ? null : new InterceptorChain(List.copyOf(links), limit, this::broker);
   }

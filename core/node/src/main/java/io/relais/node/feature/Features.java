@@ -73,7 +73,7 @@ public final class Features {
   }
 
   public List<LimitCount> limits() {
-    return limits.stream().flatMap(one -> one.get().stream()).toList();
+    return limits.stream().flatMap(supplier -> supplier.get().stream()).toList();
   }
 
   public List<Declarable> declarable() {

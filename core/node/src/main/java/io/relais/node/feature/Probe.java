@@ -12,7 +12,7 @@ public interface Probe {
   String run() throws IOException, InterruptedException;
 
   static SinkCheck timed(Clock clock, Probe probe) {
-    long begun = clock.nanos();
+    long startNanos = clock.nanos();
     boolean works = false;
     String detail;
     try {
@@ -24,6 +24,6 @@ public interface Probe {
       Thread.currentThread().interrupt();
       detail = "The test was interrupted";
     }
-    return new SinkCheck(works, detail, TimeUnit.NANOSECONDS.toMillis(clock.nanos() - begun));
+    return new SinkCheck(works, detail, TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos));
   }
 }

@@ -86,10 +86,10 @@ public final class Listeners {
   public synchronized Duration followReadiness() {
     boolean isReady = broker.administration().store().takesClients();
     Duration pause = Worker.UNTIL_WOKEN;
-    for (Open one : open) {
+    for (Open listener : open) {
       try {
-        one.handle.setAccepting(isReady || !one.as.listener.onlyWhenReady());
-        pause = one.as.listener.onlyWhenReady() ? POLL_INTERVAL : pause;
+        listener.handle.setAccepting(isReady || !listener.as.listener.onlyWhenReady());
+        pause = listener.as.listener.onlyWhenReady() ? POLL_INTERVAL : pause;
       } catch (IOException e) {
         pause = POLL_INTERVAL;
         if (errorLog.tryStart()) {
@@ -121,13 +121,13 @@ public final class Listeners {
     if (all.stream().map(this::tenantOf).distinct().count() > 1) {
       return "";
     }
-    all.sort(Comparator.comparing(one -> one.listener().isLocal()));
-    for (ServingListener one : all) {
-      if (one.address() instanceof InetSocketAddress at) {
+    all.sort(Comparator.comparing(serving -> serving.listener().isLocal()));
+    for (ServingListener candidate : all) {
+      if (candidate.address() instanceof InetSocketAddress at) {
         String host =
             at.getAddress().isAnyLocalAddress()
                 ? cluster.address(node).getHostString()
-                : one.listener().hostPort().host();
+                : candidate.listener().hostPort().host();
         return new HostPort(host, at.getPort()).toString();
       }
     }
@@ -147,34 +147,34 @@ public final class Listeners {
   /// @throws IOException with the listener and the problem. Then nothing has changed
   public void follow(Configuration configuration, Configuration admin) throws IOException {
 
-    List<Wanted> wanted = new ArrayList<>();
-    for (ListenerConfiguration one : configuration.listeners()) {
-      wanted.add(
+    List<Wanted> desired = new ArrayList<>();
+    for (ListenerConfiguration listener : configuration.listeners()) {
+      desired.add(
           new Wanted(
-              one,
-              Settings.listener(one, configuration, admin.admin(), tls),
-              Settings.ackLevel(one.acknowledge(configuration.mqtt()))));
+              listener,
+              Settings.listener(listener, configuration, admin.admin(), tls),
+              Settings.ackLevel(listener.acknowledge(configuration.mqtt()))));
     }
     List<Open> left = new ArrayList<>(open);
-    @Nullable Open[] next = new Open[wanted.size()];
+    @Nullable Open[] next = new Open[desired.size()];
     for (boolean same : new boolean[] {true, false}) {
       for (int i = 0; i < next.length; i++) {
         if (next[i] == null) {
-          next[i] = takeFrom(left, wanted.get(i), same);
+          next[i] = takeFrom(left, desired.get(i), same);
         }
       }
     }
-    List<Open> made = new ArrayList<>();
+    List<Open> created = new ArrayList<>();
     List<Open> closed = new ArrayList<>();
     try {
       for (int i = 0; i < next.length; i++) {
-        if (next[i] == null && left.stream().noneMatch(inTheWayOf(wanted.get(i)))) {
-          next[i] = listen(wanted.get(i), made);
+        if (next[i] == null && left.stream().noneMatch(inTheWayOf(desired.get(i)))) {
+          next[i] = listen(desired.get(i), created);
         }
       }
       for (int i = 0; i < next.length; i++) {
         if (next[i] == null) {
-          Listener.verify(wanted.get(i).settings); // before it disconnects anybody
+          Listener.verify(desired.get(i).settings); // before it disconnects anybody
         }
       }
       for (Open old : left) {
@@ -183,23 +183,23 @@ public final class Listeners {
       }
       for (int i = 0; i < next.length; i++) {
         if (next[i] == null) {
-          next[i] = listen(wanted.get(i), made);
+          next[i] = listen(desired.get(i), created);
         }
       }
     } catch (IOException | RuntimeException e) {
-      made.forEach(one -> broker.close(one.handle));
+      created.forEach(listener -> broker.close(listener.handle));
       bringBack(closed);
       throw e;
     }
     List<Open> now = new ArrayList<>();
     for (int i = 0; i < next.length; i++) {
-      Open one = next[i];
-      if (one != null) {
-        Wanted as = wanted.get(i);
-        if (!one.as.equals(as)) {
-          one.handle.change(as.settings, as.ackLevel);
+      Open listener = next[i];
+      if (listener != null) {
+        Wanted as = desired.get(i);
+        if (!listener.as.equals(as)) {
+          listener.handle.change(as.settings, as.ackLevel);
         }
-        now.add(new Open(as, one.handle));
+        now.add(new Open(as, listener.handle));
       }
     }
     open = List.copyOf(now);
@@ -208,34 +208,35 @@ public final class Listeners {
 
   /// @param same true: find a listener with equal settings; false: find one that can get the new
   ///   settings while it stays open
-  private static @Nullable Open takeFrom(List<Open> left, Wanted wanted, boolean same) {
-    for (Open one : left) {
+  private static @Nullable Open takeFrom(List<Open> left, Wanted desired, boolean same) {
+    for (Open candidate : left) {
       boolean fits =
           same
-              ? one.as.settings.equals(wanted.settings) && one.as.ackLevel == wanted.ackLevel
-              : wanted.settings.needsNoOtherSocket(one.as.settings);
+              ? candidate.as.settings.equals(desired.settings)
+                  && candidate.as.ackLevel == desired.ackLevel
+              : desired.settings.needsNoOtherSocket(candidate.as.settings);
       if (fits) {
-        left.remove(one);
-        return one;
+        left.remove(candidate);
+        return candidate;
       }
     }
     return null;
   }
 
-  private static java.util.function.Predicate<Open> inTheWayOf(Wanted wanted) {
+  private static java.util.function.Predicate<Open> inTheWayOf(Wanted desired) {
     return old -> {
-      boolean unix = wanted.settings.transport() == Transport.UNIX;
+      boolean unix = desired.settings.transport() == Transport.UNIX;
       if (unix || old.as.settings.transport() == Transport.UNIX) {
-        return wanted.settings.bind().equals(old.as.settings.bind());
+        return desired.settings.bind().equals(old.as.settings.bind());
       }
-      int port = wanted.listener.hostPort().port();
+      int port = desired.listener.hostPort().port();
       return port != 0 && port == old.as.listener.hostPort().port();
     };
   }
 
-  private Open listen(Wanted wanted, List<Open> made) throws IOException {
-    Open opened = new Open(wanted, broker.listen(wanted.settings, wanted.ackLevel));
-    made.add(opened);
+  private Open listen(Wanted desired, List<Open> created) throws IOException {
+    Open opened = new Open(desired, broker.listen(desired.settings, desired.ackLevel));
+    created.add(opened);
     return opened;
   }
 
@@ -257,14 +258,15 @@ public final class Listeners {
     if (chain.isEmpty()) {
       return null;
     }
-    X509Certificate own = chain.getFirst();
+    X509Certificate leaf = chain.getFirst();
     return new Certificate(
-        own.getSubjectX500Principal().toString(),
-        own.getIssuerX500Principal().toString(),
-        names(own),
-        Collections.min(chain.stream().map(one -> one.getNotAfter().toInstant()).toList()),
+        leaf.getSubjectX500Principal().toString(),
+        leaf.getIssuerX500Principal().toString(),
+        names(leaf),
+        Collections.min(
+            chain.stream().map(certificate -> certificate.getNotAfter().toInstant()).toList()),
         chain.stream()
-            .map(one -> one.getNotBefore().toInstant())
+            .map(certificate -> certificate.getNotBefore().toInstant())
             .filter(Instant.now()::isBefore)
             .max(Comparator.naturalOrder())
             .orElse(null));

@@ -21,14 +21,18 @@ public final class OwnAddresses {
 
   /// Private addresses come first.
   public static List<InetAddress> list() throws SocketException {
-    List<InetAddress> own = new ArrayList<>();
-    for (NetworkInterface one : Collections.list(NetworkInterface.getNetworkInterfaces())) {
-      if (one.isUp() && !one.isPointToPoint()) {
-        one.inetAddresses().filter(at -> isForDevices(one.getName(), at)).forEach(own::add);
+    List<InetAddress> addresses = new ArrayList<>();
+    for (NetworkInterface networkInterface :
+        Collections.list(NetworkInterface.getNetworkInterfaces())) {
+      if (networkInterface.isUp() && !networkInterface.isPointToPoint()) {
+        networkInterface
+            .inetAddresses()
+            .filter(at -> isForDevices(networkInterface.getName(), at))
+            .forEach(addresses::add);
       }
     }
-    own.sort(Comparator.comparing(at -> !at.isSiteLocalAddress()));
-    return own;
+    addresses.sort(Comparator.comparing(at -> !at.isSiteLocalAddress()));
+    return addresses;
   }
 
   static boolean isForDevices(String interfaceName, InetAddress address) {

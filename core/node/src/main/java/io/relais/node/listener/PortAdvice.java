@@ -83,11 +83,11 @@ public final class PortAdvice {
     }
     ClusterConfiguration cluster = configuration.cluster();
     if (cluster != null) {
-      InetSocketAddress own = cluster.address(configuration.node().id());
+      InetSocketAddress nodeAddress = cluster.address(configuration.node().id());
       addresses.put(
           CLUSTER_BIND,
           Objects.requireNonNullElse(
-              cluster.bind(), new HostPort(own.getHostString(), own.getPort())));
+              cluster.bind(), new HostPort(nodeAddress.getHostString(), nodeAddress.getPort())));
     }
   }
 

@@ -38,8 +38,8 @@ record CurrentKey(Place place, @Nullable String id, @Nullable String key) {
         : Json.MAPPER.readValue(text, CurrentKey.class);
   }
 
-  @Nullable EncryptionKey find(@Nullable String wanted, Keyring keyring) {
-    return key != null && Objects.equals(id, wanted) ? new EncryptionKey(key) : keyring.get(wanted);
+  @Nullable EncryptionKey find(@Nullable String keyId, Keyring keyring) {
+    return key != null && Objects.equals(id, keyId) ? new EncryptionKey(key) : keyring.get(keyId);
   }
 
   boolean isMissingIn(Keyring keyring) {

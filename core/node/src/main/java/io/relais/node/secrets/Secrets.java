@@ -45,14 +45,14 @@ public final class Secrets {
                 found.add(new StoredSecret(name, value));
                 return value;
               });
-      found.removeIf(one -> one.value.isEmpty());
+      found.removeIf(secret -> secret.value.isEmpty());
       return found;
     }
 
     /// @return null if nothing changes
-    @Nullable String replace(String text, SecretFields.Replacement each) {
+    @Nullable String replace(String text, SecretFields.Replacement replacement) {
       T before = Json.MAPPER.readValue(text, type);
-      T after = fields.replace(before, each);
+      T after = fields.replace(before, replacement);
       return after.equals(before) ? null : Json.MAPPER.writeValueAsString(after);
     }
   }
@@ -208,7 +208,7 @@ public final class Secrets {
   /// Changes when [#maintain] or [#status] may have something new. It parses no document.
   int version() {
     return Objects.hash(
-        collections.stream().map(one -> store.texts(one.collection)).toList(),
+        collections.stream().map(documents -> store.texts(documents.collection)).toList(),
         store.texts(CurrentKey.COLLECTION),
         keyring.texts(),
         keyInBackups.get(),
@@ -223,7 +223,7 @@ public final class Secrets {
   boolean maintain() {
     boolean isComplete =
         (!current().isMissingIn(keyring)
-                && stored().stream().noneMatch(one -> isMissing(decrypt(one.value))))
+                && stored().stream().noneMatch(secret -> isMissing(decrypt(secret.value))))
             || exchange.run() == KeyExchange.Reach.ALL;
     if (store.leads() && store.hasQuorum() && store.hasFormat(FOURTH)) {
       followConfiguration();
@@ -263,7 +263,7 @@ public final class Secrets {
 
   private boolean hasOutdated() {
     return stored().stream()
-        .anyMatch(one -> !isCurrent(one.value) && !isMissing(decrypt(one.value)));
+        .anyMatch(secret -> !isCurrent(secret.value) && !isMissing(decrypt(secret.value)));
   }
 
   private boolean isCurrent(String value) {
@@ -280,7 +280,7 @@ public final class Secrets {
         // A secret loses its name when it is no longer in use.
         next.put(
             text,
-            found == null || found.stream().anyMatch(one -> one.name != null)
+            found == null || found.stream().anyMatch(secret -> secret.name != null)
                 ? documents.secretsIn(text)
                 : found);
       }
@@ -297,7 +297,7 @@ public final class Secrets {
         !all.isEmpty(),
         place == Place.STORE || isMoving,
         all.stream()
-            .filter(one -> isMissing(decrypt(one.value)))
+            .filter(secret -> isMissing(decrypt(secret.value)))
             .map(StoredSecret::name)
             .filter(Objects::nonNull)
             .sorted()
@@ -312,10 +312,10 @@ public final class Secrets {
   /// @param passphrase null: the backup gets no keys
   public BackupSecrets forBackup(@Nullable String passphrase) {
     Map<String, List<String>> byKey = new TreeMap<>();
-    for (StoredSecret one : stored()) {
-      String id = EncryptionKey.idIn(one.value);
-      if (id != null && !(isCurrent(one.value) && current().place() == Place.STORE)) {
-        Optional.ofNullable(one.name)
+    for (StoredSecret secret : stored()) {
+      String id = EncryptionKey.idIn(secret.value);
+      if (id != null && !(isCurrent(secret.value) && current().place() == Place.STORE)) {
+        Optional.ofNullable(secret.name)
             .ifPresent(byKey.computeIfAbsent(id, unused -> new ArrayList<>())::add);
       }
     }

@@ -31,9 +31,9 @@ public final class OutgoingProxy extends ProxySelector {
   /// @throws IOException with the variable or the exception that is wrong
   public OutgoingProxy(ProxyConfiguration keys, Map<String, String> environment)
       throws IOException {
-    boolean follows = keys.url().equals(ProxyConfiguration.ENVIRONMENT);
+    boolean usesEnvironment = keys.url().equals(ProxyConfiguration.ENVIRONMENT);
     for (String scheme : List.of("http", "https")) {
-      String url = follows ? variable(environment, scheme + "_proxy") : keys.url();
+      String url = usesEnvironment ? variable(environment, scheme + "_proxy") : keys.url();
       try {
         byScheme.put(
             scheme,
@@ -45,9 +45,11 @@ public final class OutgoingProxy extends ProxySelector {
       }
     }
     String exceptions =
-        String.join(",", keys.noProxy()) + "," + (follows ? variable(environment, "no_proxy") : "");
-    for (String one : exceptions.toLowerCase(Locale.ROOT).split("[,\\s]+", -1)) {
-      except(one);
+        String.join(",", keys.noProxy())
+            + ","
+            + (usesEnvironment ? variable(environment, "no_proxy") : "");
+    for (String entry : exceptions.toLowerCase(Locale.ROOT).split("[,\\s]+", -1)) {
+      except(entry);
     }
   }
 
@@ -81,7 +83,7 @@ public final class OutgoingProxy extends ProxySelector {
     InetAddress address = Loopback.literal(host);
     int port = Urls.port(url) > 0 ? Urls.port(url) : url.getScheme().equals("https") ? 443 : 80;
     return Loopback.isHost(host)
-        || (address != null && networks.stream().anyMatch(one -> one.contains(address)))
+        || (address != null && networks.stream().anyMatch(network -> network.contains(address)))
         || names.stream()
             .anyMatch(
                 name ->

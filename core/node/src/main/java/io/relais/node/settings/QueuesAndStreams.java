@@ -26,15 +26,15 @@ public final class QueuesAndStreams {
     configuration
         .queues()
         .forEach(
-            (name, one) ->
+            (name, queue) ->
                 queues.add(
-                    new SubscriptionFilter(SubscriptionFilter.Kind.QUEUE, name, one.filter())));
+                    new SubscriptionFilter(SubscriptionFilter.Kind.QUEUE, name, queue.filter())));
     List<ReplayStreams.Wanted> streams = new ArrayList<>();
     configuration
         .streams()
         .forEach(
-            (name, one) ->
-                streams.add(new ReplayStreams.Wanted(name, one.filter(), one.retention())));
+            (name, stream) ->
+                streams.add(new ReplayStreams.Wanted(name, stream.filter(), stream.retention())));
     try {
       CompletableFuture.allOf(
               broker.queues().configure(queues),

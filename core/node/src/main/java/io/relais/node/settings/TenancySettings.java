@@ -14,8 +14,8 @@ public final class TenancySettings {
   private TenancySettings() {}
 
   /// Whether clients get the same tenants in both configurations.
-  public static boolean areSame(Configuration one, Configuration other) {
-    return of(one, false, Tenancy.RecordedMembers.NONE)
+  public static boolean areSame(Configuration configuration, Configuration other) {
+    return of(configuration, false, Tenancy.RecordedMembers.NONE)
         .equals(of(other, false, Tenancy.RecordedMembers.NONE));
   }
 
@@ -30,7 +30,7 @@ public final class TenancySettings {
 
   public static List<TenantSettings> tenants(Configuration configuration, boolean evicts) {
     return configuration.tenants().entrySet().stream()
-        .map(one -> one.getValue().settings(one.getKey(), evicts))
+        .map(entry -> entry.getValue().settings(entry.getKey(), evicts))
         .toList();
   }
 

@@ -87,21 +87,21 @@ public final class ClusterCertificates {
 
   private Current use(Contents files) throws IOException {
     Identity identity = Identity.of(files.certificate, files.key, null);
-    var made =
+    var loaded =
         new Current(
             files,
             (X509ExtendedKeyManager) identity.keyManagers(ALIAS).getKeyManagers()[0],
             Trust.of(Pem.certificates(files.ca)));
-    check(made, identity.chain());
-    return made;
+    check(loaded, identity.chain());
+    return loaded;
   }
 
   /// Other nodes would refuse such a certificate.
-  private void check(Current made, List<X509Certificate> chain) throws IOException {
+  private void check(Current loaded, List<X509Certificate> chain) throws IOException {
     X509Certificate[] all = chain.toArray(X509Certificate[]::new);
     try {
-      made.trust.checkServerTrusted(all, ANY_KEY_EXCHANGE);
-      made.trust.checkClientTrusted(all, ANY_KEY_EXCHANGE);
+      loaded.trust.checkServerTrusted(all, ANY_KEY_EXCHANGE);
+      loaded.trust.checkClientTrusted(all, ANY_KEY_EXCHANGE);
     } catch (CertificateException e) {
       throw new IOException(
           "%s is not signed by the CA in %s, is not valid according to this machine's clock, or does not allow both server and client authentication: %s"

@@ -150,12 +150,12 @@ public final class Stores {
       String node, ClusterConfiguration cluster, DataDirectory directory, long reserveBytes)
       throws IOException {
     DiscoveryConfiguration discovery = cluster.discovery();
-    InetSocketAddress own = cluster.address(node);
+    InetSocketAddress nodeAddress = cluster.address(node);
     HostPort bind = cluster.bind();
     return new ClusterSettings(
         node,
-        bind == null ? own : bind.unresolved(),
-        own,
+        bind == null ? nodeAddress : bind.unresolved(),
+        nodeAddress,
         cluster.founders(node),
         discovery == null ? null : discovery.dns().unresolved(),
         cluster.tls() == null ? null : ClusterCertificates.read(cluster.tls()),

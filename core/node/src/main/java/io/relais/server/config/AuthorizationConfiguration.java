@@ -67,7 +67,7 @@ public record AuthorizationConfiguration(
 
   /// What is allowed here and is probably not meant.
   Optional<String> warning() {
-    boolean goByClientIds =
+    boolean usesClientIds =
         rules.stream()
             .anyMatch(
                 rule ->
@@ -75,7 +75,7 @@ public record AuthorizationConfiguration(
                         && rule.filter() != null
                         && rule.filter().contains("%c"));
     boolean bindClientIds = rules.stream().anyMatch(rule -> rule.action() == RuleAction.CONNECT);
-    return goByClientIds && !bindClientIds
+    return usesClientIds && !bindClientIds
         ? Optional.of(
             "authorization.rules use the client id (%c) in topics, but a client can choose any"
                 + " client id. Use %u, or add a rule like {effect: allow, action: connect,"

@@ -86,9 +86,9 @@ final class Binder {
         if (entry.derived().isEmpty() == derived) {
           continue;
         }
-        List<Setting> own = new ArrayList<>();
-        settingsByName.put(entry.name(), own);
-        Object value = entry(section, entry, table, prefix, values, own);
+        List<Setting> entrySettings = new ArrayList<>();
+        settingsByName.put(entry.name(), entrySettings);
+        Object value = entry(section, entry, table, prefix, values, entrySettings);
         if (value != null) {
           values.put(entry.name(), value);
         } else if (!entry.optional()) {
@@ -111,7 +111,7 @@ final class Binder {
       return any.variant(name);
     }
     String problem = name == null ? "is missing" : "is '%s'".formatted(name);
-    String meant =
+    String hint =
         Spelling.nearest(String.valueOf(name), names)
             .map(near -> "; did you mean " + near + "?")
             .orElse("; other types need a plugin, see docs/plugins.md");
@@ -124,7 +124,7 @@ final class Binder {
                     problem,
                     names.isEmpty()
                         ? "this " + Schema.Missing.WHY
-                        : "choose one of " + String.join(", ", names) + meant)));
+                        : "choose one of " + String.join(", ", names) + hint)));
     return null;
   }
 
@@ -220,13 +220,13 @@ final class Binder {
       case Schema.Many many when many.element() instanceof Schema.Section -> List.of();
       case Schema.Many many ->
           value(many, new Value.Text(entry.defaultValue(), standard), key, settings, entry);
-      case Schema.One one -> {
+      case Schema.One scalar -> {
         Object value =
             entry.derived().isEmpty()
-                ? one.parse(entry.defaultValue())
+                ? scalar.parse(entry.defaultValue())
                 : DerivedDefaults.of(
                     section.type(), entry.name(), others, table.entries().keySet());
-        settings.add(new Setting(key, written(one, value, entry), standard));
+        settings.add(new Setting(key, written(scalar, value, entry), standard));
         yield value;
       }
     };
@@ -244,24 +244,24 @@ final class Binder {
         }
         yield refuse(value, key, section.example());
       }
-      case Schema.Many many when many.element() instanceof Schema.One one ->
-          texts(one, value, key, settings, described);
+      case Schema.Many many when many.element() instanceof Schema.One scalar ->
+          texts(scalar, value, key, settings, described);
       case Schema.Missing unused -> {
         problems.add(new Problem(value.origin(), key + " " + Schema.Missing.WHY));
         yield null;
       }
       case Schema.Named named -> named(named, value, key, settings);
       case Schema.Many many -> sections(many, value, key, settings, described);
-      case Schema.One one -> {
+      case Schema.One scalar -> {
         if (!(value instanceof Value.Text text)) {
           yield refuse(value, key, "a single value");
         }
-        Object parsed = parse(one, text, key);
+        Object parsed = parse(scalar, text, key);
         if (parsed instanceof Path file
             && needsFiles
             && described.mustExist()
             && (!Files.isReadable(file) || Files.isDirectory(file))) {
-          String why = Files.exists(file) ? "is not readable by this user" : "does not exist";
+          String reason = Files.exists(file) ? "is not readable by this user" : "does not exist";
           problems.add(
               new Problem(
                   text.origin(),
@@ -269,11 +269,11 @@ final class Binder {
                       .formatted(
                           key,
                           file.toAbsolutePath().normalize(),
-                          Files.isDirectory(file) ? "is a directory" : why)));
+                          Files.isDirectory(file) ? "is a directory" : reason)));
           yield null;
         }
         if (parsed != null) {
-          String written = written(one, parsed, described);
+          String written = written(scalar, parsed, described);
           settings.add(new Setting(key, WebService.shown(written), written, text.origin()));
         }
         yield parsed;
@@ -333,7 +333,7 @@ final class Binder {
 
   /// A list of single values: a YAML list, or `a, b` in one text.
   private @Nullable Object texts(
-      Schema.One one, Value value, String key, List<Setting> settings, Schema.Entry described) {
+      Schema.One scalar, Value value, String key, List<Setting> settings, Schema.Entry described) {
     List<Value> items;
     switch (value) {
       case Value.Items list -> items = list.values();
@@ -349,7 +349,7 @@ final class Binder {
                 .<Value>map(item -> new Value.Text(item, text.origin()))
                 .toList();
       }
-      case Value.Table table when one.type() == Member.class ->
+      case Value.Table table when scalar.type() == Member.class ->
           items =
               table.entries().entrySet().stream()
                   .map(entry -> member(entry.getKey(), entry.getValue().value()))
@@ -365,7 +365,7 @@ final class Binder {
     for (Value item : items) {
       Object element =
           item instanceof Value.Text text
-              ? parse(one, text, key)
+              ? parse(scalar, text, key)
               : refuse(item, key, "a list of single values");
       if (element != null) {
         parsed.add(element);
@@ -375,7 +375,7 @@ final class Binder {
       return null;
     }
     List<String> written =
-        parsed.stream().map(element -> written(one, element, described)).toList();
+        parsed.stream().map(element -> written(scalar, element, described)).toList();
     settings.add(
         new Setting(
             key,
@@ -392,9 +392,9 @@ final class Binder {
         : address;
   }
 
-  private @Nullable Object parse(Schema.One one, Value.Text text, String key) {
+  private @Nullable Object parse(Schema.One scalar, Value.Text text, String key) {
     try {
-      return one.parse(text.text());
+      return scalar.parse(text.text());
     } catch (IllegalArgumentException unreadable) {
       problems.add(new Problem(text.origin(), key + " " + unreadable.getMessage()));
       return null;
@@ -428,10 +428,10 @@ final class Binder {
       }
       for (InvalidSettings.Violation violation : invalid.violations()) {
         String key = prefix + violation.key();
-        boolean meaningless =
+        boolean isFollowUpError =
             wrong.contains(key)
                 || violation.others().stream().anyMatch(other -> wrong.contains(prefix + other));
-        if (!meaningless) {
+        if (!isFollowUpError) {
           problems.add(new Problem(origin(key, table), key + " " + violation.message()));
         }
       }
@@ -476,8 +476,8 @@ final class Binder {
   }
 
   Origin origin(String key, Value.Table table) {
-    Origin own = origins.get(key);
-    return own == null ? table.origin() : own;
+    Origin keyOrigin = origins.get(key);
+    return keyOrigin == null ? table.origin() : keyOrigin;
   }
 
   private String unknown(Schema.Section section, String prefix, String name) {
@@ -504,7 +504,7 @@ final class Binder {
                         .formatted(prefix, name, String.join(", ", section.names())));
   }
 
-  private static String written(Schema.One one, Object value, Schema.Entry described) {
-    return described.secret() ? Setting.SECRET : one.print(value);
+  private static String written(Schema.One scalar, Object value, Schema.Entry described) {
+    return described.secret() ? Setting.SECRET : scalar.print(value);
   }
 }

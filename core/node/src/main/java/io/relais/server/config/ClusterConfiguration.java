@@ -109,7 +109,7 @@ public record ClusterConfiguration(
       return ClusterSettings.addressBelow(discovery.dns().unresolved(), node);
     }
     return members.stream()
-        .filter(one -> one.name().equals(node))
+        .filter(member -> member.name().equals(node))
         .findFirst()
         .orElseThrow()
         .at()

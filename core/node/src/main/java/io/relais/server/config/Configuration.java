@@ -480,17 +480,17 @@ public record Configuration(
   private static void checkNames(List<ListenerConfiguration> listeners, Violations violations) {
     Map<String, ListenerConfiguration> byName = new TreeMap<>();
     for (int i = 0; i < listeners.size(); i++) {
-      ListenerConfiguration one = listeners.get(i);
-      ListenerConfiguration other = byName.putIfAbsent(one.name(), one);
+      ListenerConfiguration listener = listeners.get(i);
+      ListenerConfiguration other = byName.putIfAbsent(listener.name(), listener);
       // Without names, two listeners on port 0 are called the same.
       violations.require(
           other == null
-              || !Schema.Named.isName(one.name())
-                  && other.userSources().equals(one.userSources())
-                  && Objects.equals(other.passwordFile(), one.passwordFile()),
+              || !Schema.Named.isName(listener.name())
+                  && other.userSources().equals(listener.userSources())
+                  && Objects.equals(other.passwordFile(), listener.passwordFile()),
           "listeners." + i + ".name",
           "is '%s', which another listener already uses; give each listener a unique name"
-              .formatted(one.name()));
+              .formatted(listener.name()));
     }
   }
 
@@ -542,22 +542,22 @@ public record Configuration(
       LimitsConfiguration limits,
       List<ListenerConfiguration> listeners,
       Violations violations) {
-    String why =
+    String messageFormat =
         cluster.log() == null
             ? "is %s; the nodes of a cluster accept messages of up to %s"
             : "is %s; with cluster.log, the nodes accept messages of up to %s";
     int bytesMax = cluster.log() == null ? CLUSTER_PAYLOAD_BYTES_MAX : EXTERNAL_PAYLOAD_BYTES_MAX;
-    String most = Units.size(bytesMax);
+    String maxSize = Units.size(bytesMax);
     violations.require(
         limits.payloadBytes() <= bytesMax,
         "limits.payload-bytes",
-        why.formatted(Units.size(limits.payloadBytes()), most));
+        messageFormat.formatted(Units.size(limits.payloadBytes()), maxSize));
     for (int i = 0; i < listeners.size(); i++) {
       int bytes = listeners.get(i).payloadBytes();
       violations.require(
           bytes <= bytesMax,
           "listeners." + i + ".payload-bytes",
-          why.formatted(Units.size(bytes), most));
+          messageFormat.formatted(Units.size(bytes), maxSize));
     }
   }
 
@@ -575,10 +575,12 @@ public record Configuration(
           "store");
       return;
     }
-    String why = "is true, which needs acme.domains";
-    violations.require(admin.tls() == null || !admin.tls().acme(), "admin.tls.acme", why, "acme");
+    String message = "is true, which needs acme.domains";
+    violations.require(
+        admin.tls() == null || !admin.tls().acme(), "admin.tls.acme", message, "acme");
     for (int i = 0; i < listeners.size(); i++) {
-      violations.require(!listeners.get(i).usesAcme(), "listeners." + i + ".tls.acme", why, "acme");
+      violations.require(
+          !listeners.get(i).usesAcme(), "listeners." + i + ".tls.acme", message, "acme");
     }
   }
 
@@ -593,17 +595,17 @@ public record Configuration(
         "has %d entries, more than %d".formatted(webhooks.size(), WEBHOOKS_MAX));
     Set<String> names = new HashSet<>();
     for (int i = 0; i < webhooks.size(); i++) {
-      WebhookConfiguration one = webhooks.get(i);
+      WebhookConfiguration webhook = webhooks.get(i);
       violations.require(
-          names.add(one.name()),
+          names.add(webhook.name()),
           "webhooks." + i + ".name",
-          "is '%s', but another webhook has this name; use another one".formatted(one.name()));
+          "is '%s', but another webhook has this name; use another one".formatted(webhook.name()));
       violations.require(
-          mqtt.events() || !one.needsEvents(),
+          mqtt.events() || !webhook.needsEvents(),
           "webhooks." + i + ".events",
           "needs events that are turned off, because mqtt.events is false",
           "mqtt.events");
-      one.checkTopics("webhooks." + i, tenants, violations);
+      webhook.checkTopics("webhooks." + i, tenants, violations);
     }
   }
 }

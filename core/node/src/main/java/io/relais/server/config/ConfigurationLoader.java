@@ -322,11 +322,11 @@ public final class ConfigurationLoader {
   }
 
   /// Problems of the file first, in its order; all others stay as they were found.
-  private static int compare(Origin one, Origin other) {
-    if (one instanceof Origin.InFile a && other instanceof Origin.InFile b) {
+  private static int compare(Origin origin, Origin other) {
+    if (origin instanceof Origin.InFile a && other instanceof Origin.InFile b) {
       int byLine = Integer.compare(a.line(), b.line());
       return byLine == 0 ? Integer.compare(a.column(), b.column()) : byLine;
     }
-    return Boolean.compare(other instanceof Origin.InFile, one instanceof Origin.InFile);
+    return Boolean.compare(other instanceof Origin.InFile, origin instanceof Origin.InFile);
   }
 }

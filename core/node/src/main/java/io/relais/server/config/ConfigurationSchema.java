@@ -108,9 +108,9 @@ public final class ConfigurationSchema {
       String key, @Nullable String list, Schema.Entry entry, Schema schema, SetBy setBy) {
     String type =
         switch (schema) {
-          case Schema.One one -> one.describe();
-          case Schema.Many many when many.element() instanceof Schema.One one ->
-              "list of " + one.describe();
+          case Schema.One scalar -> scalar.describe();
+          case Schema.Many many when many.element() instanceof Schema.One scalar ->
+              "list of " + scalar.describe();
           case Schema.Many unused -> "list of sections";
           case Schema.Section unused -> "section";
           case Schema.Missing unused -> "section";
@@ -131,8 +131,8 @@ public final class ConfigurationSchema {
   }
 
   private static @Nullable String unit(Schema schema) {
-    if (schema instanceof Schema.One one) {
-      return one.sized() ? "bytes" : one.describe().equals("duration") ? "seconds" : null;
+    if (schema instanceof Schema.One scalar) {
+      return scalar.sized() ? "bytes" : scalar.describe().equals("duration") ? "seconds" : null;
     }
     return null;
   }
@@ -142,9 +142,9 @@ public final class ConfigurationSchema {
   ///
   /// @return null: it can
   public @Nullable String problemWithSetting(String key) {
-    String ownCall = ownCall(key);
-    if (ownCall != null) {
-      return "is set by " + ownCall;
+    String endpoint = ownCall(key);
+    if (endpoint != null) {
+      return "is set by " + endpoint;
     }
     Optional<KnownKey> known = key(key);
     if (known.isPresent()) {
@@ -163,7 +163,8 @@ public final class ConfigurationSchema {
   /// The call that sets it, if it is not that of the configuration.
   static @Nullable String ownCall(String key) {
     return OWN_CALLS.entrySet().stream()
-        .filter(own -> key.equals(own.getKey()) || key.startsWith(own.getKey() + "."))
+        .filter(
+            endpoint -> key.equals(endpoint.getKey()) || key.startsWith(endpoint.getKey() + "."))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(null);
@@ -181,7 +182,8 @@ public final class ConfigurationSchema {
   public @Nullable String problemWithSharing(String key) {
     boolean isPath = key(key).filter(known -> known.type().endsWith("path")).isPresent();
     return isPath
-            || OF_ONE_NODE.stream().anyMatch(one -> key.equals(one) || key.startsWith(one + "."))
+            || OF_ONE_NODE.stream()
+                .anyMatch(section -> key.equals(section) || key.startsWith(section + "."))
         ? "is specific to one node, so the API cannot change it in a cluster; set it in the node's"
             + " configuration file"
         : null;
@@ -239,14 +241,17 @@ public final class ConfigurationSchema {
     if (key(key, unused -> type).filter(known -> known.format() > format).isPresent()) {
       return Optional.of(key);
     }
-    String own = value.path(Schema.Section.TYPE).asString(type);
+    String innerType = value.path(Schema.Section.TYPE).asString(type);
     Map<String, JsonNode> within = new LinkedHashMap<>();
     value.properties().forEach(field -> within.put(field.getKey(), field.getValue()));
     for (int i = 0; value.isArray() && i < value.size(); i++) {
       within.put(Integer.toString(i), value.get(i));
     }
     return within.entrySet().stream()
-        .flatMap(one -> newKeyIn(key + "." + one.getKey(), one.getValue(), own, format).stream())
+        .flatMap(
+            nested ->
+                newKeyIn(key + "." + nested.getKey(), nested.getValue(), innerType, format)
+                    .stream())
         .findFirst();
   }
 
@@ -261,9 +266,9 @@ public final class ConfigurationSchema {
 
   private static Optional<Schema.Section> sectionOf(Schema schema, Extension extension) {
     return switch (schema) {
-      case Schema.Section own
-          when extension.equals(own.chosen()) || own.type() == extension.settings() ->
-          Optional.of(own);
+      case Schema.Section matching
+          when extension.equals(matching.chosen()) || matching.type() == extension.settings() ->
+          Optional.of(matching);
       case Schema.Section section ->
           Stream.concat(
                   section.variants().values().stream(),
@@ -282,7 +287,7 @@ public final class ConfigurationSchema {
     return new PluginKey(
         entry.name(),
         known.type(),
-        entry.schema() instanceof Schema.One one ? one.choices() : List.of(),
+        entry.schema() instanceof Schema.One scalar ? scalar.choices() : List.of(),
         entry.mandatory(),
         entry.defaultValue().isEmpty() ? null : entry.defaultValue(),
         entry.example().isEmpty() ? null : entry.example(),
@@ -351,13 +356,16 @@ public final class ConfigurationSchema {
     if (all.contains(key.substring(0, key.lastIndexOf('.') + 1) + "NAME")) {
       return Schema.Named.INVALID_NAME;
     }
-    if (all.stream().anyMatch(one -> one.startsWith(key + "."))) {
+    if (all.stream().anyMatch(candidate -> candidate.startsWith(key + "."))) {
       return "is a section; specify one of its settings, like "
-          + all.stream().filter(one -> one.startsWith(key + ".")).findFirst().orElse(key);
+          + all.stream()
+              .filter(candidate -> candidate.startsWith(key + "."))
+              .findFirst()
+              .orElse(key);
     }
     return "is not a known setting; "
         + Spelling.nearest(key, all)
-            .or(() -> all.stream().filter(one -> one.endsWith("." + key)).findFirst())
+            .or(() -> all.stream().filter(candidate -> candidate.endsWith("." + key)).findFirst())
             .map(near -> "did you mean " + near + "?")
             .orElseGet(() -> "settings begin with " + String.join(", ", root.names()));
   }

@@ -47,20 +47,20 @@ public final class EntrySchema {
   private static List<PluginKey> keys(Schema.Section of, String prefix) {
     List<PluginKey> keys = new ArrayList<>();
     for (Schema.Entry entry : of.entries()) {
-      PluginKey own = ConfigurationSchema.toApi(entry);
-      String key = prefix + own.key();
+      PluginKey described = ConfigurationSchema.toApi(entry);
+      String key = prefix + described.key();
       boolean isEvents = of.type() == WebhookConfiguration.class && key.equals("events");
       keys.add(
           new PluginKey(
               key,
-              own.type(),
-              isEvents ? WebhookEvent.labels() : own.choices(),
-              own.required(),
-              own.defaultValue(),
-              own.example(),
-              own.secret(),
-              own.setBy(),
-              own.meaning()));
+              described.type(),
+              isEvents ? WebhookEvent.labels() : described.choices(),
+              described.required(),
+              described.defaultValue(),
+              described.example(),
+              described.secret(),
+              described.setBy(),
+              described.meaning()));
       if (entry.schema() instanceof Schema.Section inner) {
         keys.addAll(keys(inner, key + "."));
       } else if (entry.schema() instanceof Schema.Many(Schema.Section inner)) {

@@ -131,7 +131,7 @@ public record OidcConfiguration(
   public @Nullable Role roleOf(List<String> given) {
     // Keycloak sends paths. A subgroup of the same name is another group.
     List<String> groups =
-        given.stream().flatMap(one -> Stream.of(one, one.replaceFirst("^/", ""))).toList();
+        given.stream().flatMap(group -> Stream.of(group, group.replaceFirst("^/", ""))).toList();
     if (groups.stream().anyMatch(administrators::contains)) {
       return Role.ADMINISTRATOR;
     }

@@ -134,8 +134,8 @@ final class Overlay {
     for (String section : path.subList(0, path.size() - 1)) {
       Value.Named below = within.entries().get(section);
       Value.Table next =
-          below != null && below.value() instanceof Value.Table there
-              ? there
+          below != null && below.value() instanceof Value.Table existing
+              ? existing
               : Value.Table.empty(origin);
       within.entries().put(section, new Value.Named(origin, next));
       within = next;
@@ -188,15 +188,15 @@ final class Overlay {
                 origin,
                 "belongs to a feature that this version of Relais does not have; unset it"));
       } else {
-        String meant =
+        String hint =
             Spelling.nearest(name, environmentNames())
                 .map(near -> "; did you mean " + near + "?")
                 .orElse("");
         if (root.entries().stream()
             .anyMatch(entry -> rest.startsWith(entry.environmentName() + "_"))) {
-          problems.add(new Problem(origin, "does not match any setting" + meant));
+          problems.add(new Problem(origin, "does not match any setting" + hint));
         } else {
-          warnings.add(origin + " does not match any setting and is ignored" + meant);
+          warnings.add(origin + " does not match any setting and is ignored" + hint);
         }
       }
     }

@@ -125,13 +125,13 @@ public final class Reference {
   }
 
   private void variants(Schema.Section any, String prefix, StringBuilder page) {
-    List<String> own =
+    List<String> commonKeys =
         Arrays.stream(any.type().getRecordComponents())
-            .map(one -> Spelling.kebab(one.getName()))
+            .map(component -> Spelling.kebab(component.getName()))
             .toList();
     table(
         any,
-        any.entries().stream().filter(entry -> own.contains(entry.name())).toList(),
+        any.entries().stream().filter(entry -> commonKeys.contains(entry.name())).toList(),
         prefix + ".",
         page);
     any.variants()
@@ -140,7 +140,9 @@ public final class Reference {
               page.append("\nWith `type: ").append(type).append("`:\n\n");
               table(
                   variant,
-                  variant.entries().stream().filter(entry -> !own.contains(entry.name())).toList(),
+                  variant.entries().stream()
+                      .filter(entry -> !commonKeys.contains(entry.name()))
+                      .toList(),
                   prefix + ".",
                   page);
             });
@@ -156,9 +158,9 @@ public final class Reference {
             case Schema.One unused
                 when of.hasVariants() && entry.name().equals(Schema.Section.TYPE) ->
                 "`" + String.join("`, `", of.variants().keySet()) + "`";
-            case Schema.One one -> one.describe();
-            case Schema.Many many when many.element() instanceof Schema.One one ->
-                "list of " + one.describe();
+            case Schema.One scalar -> scalar.describe();
+            case Schema.Many many when many.element() instanceof Schema.One scalar ->
+                "list of " + scalar.describe();
             case Schema.Section unused -> "see below";
             case Schema.Missing unused -> "see below";
             case Schema.Named unused -> "see below";

@@ -22,10 +22,10 @@ final class ReleasedKeys {
 
   /// Also looks in the records that `settings` contains.
   static <T> @Nullable T get(Object settings, String name, Class<T> type) {
-    Map<String, Object> own = Conversion.components(settings);
+    Map<String, Object> topLevel = Conversion.components(settings);
     Map<String, Object> all = new HashMap<>();
-    own.values().forEach(part -> all.putAll(Conversion.components(part)));
-    all.putAll(own);
+    topLevel.values().forEach(part -> all.putAll(Conversion.components(part)));
+    all.putAll(topLevel);
     return Conversion.orNull(type, all.get(name));
   }
 

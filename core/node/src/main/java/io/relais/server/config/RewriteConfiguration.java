@@ -33,9 +33,12 @@ public record RewriteConfiguration(
         source == null, "source-topic", "is '%s': %s".formatted(sourceTopic, source));
     String expression = RewriteRule.problemWithRegex(regex);
     violations.require(expression == null, "regex", String.valueOf(expression));
-    String made = RewriteRule.problemWithDestination(destination, regex);
+    String destinationProblem = RewriteRule.problemWithDestination(destination, regex);
     violations.require(
-        made == null, "destination", "is '%s' and %s".formatted(destination, made), "regex");
+        destinationProblem == null,
+        "destination",
+        "is '%s' and %s".formatted(destination, destinationProblem),
+        "regex");
     violations.throwIfAny();
   }
 

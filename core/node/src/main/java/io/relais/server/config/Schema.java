@@ -162,10 +162,10 @@ sealed interface Schema {
           return constant;
         }
       }
-      String meant =
+      String hint =
           Spelling.nearest(text, choices()).map(near -> "; did you mean " + near + "?").orElse("");
       throw new IllegalArgumentException(
-          "is '%s'; choose one of %s%s".formatted(text, String.join(", ", choices()), meant));
+          "is '%s'; choose one of %s%s".formatted(text, String.join(", ", choices()), hint));
     }
 
     List<String> choices() {

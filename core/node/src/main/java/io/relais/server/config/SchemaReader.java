@@ -80,19 +80,20 @@ final class SchemaReader {
 
   private Schema.Section section(Class<? extends Record> type, Around around) {
     Class<?> point = null;
-    for (RecordComponent one : components(type)) {
-      if (one.isAnnotationPresent(Embedded.class)
-          && one.getType().isInterface()
-          && one.getType() != Map.class) {
-        point = one.getType();
+    for (RecordComponent component : components(type)) {
+      if (component.isAnnotationPresent(Embedded.class)
+          && component.getType().isInterface()
+          && component.getType() != Map.class) {
+        point = component.getType();
       }
     }
     Map<String, Schema.Section> variants = new LinkedHashMap<>();
     Map<String, Schema.Entry> all = new LinkedHashMap<>();
     entries(type, around, null).forEach(entry -> all.put(entry.name(), entry));
-    for (Extension one : point == null ? List.<Extension>of() : plugins.extensions(point)) {
-      var variant = new Schema.Section(type, entries(type, around, one), false, Map.of(), one);
-      variants.put(one.name(), variant);
+    for (Extension extension : point == null ? List.<Extension>of() : plugins.extensions(point)) {
+      var variant =
+          new Schema.Section(type, entries(type, around, extension), false, Map.of(), extension);
+      variants.put(extension.name(), variant);
       variant.entries().forEach(entry -> all.putIfAbsent(entry.name(), entry));
     }
     return new Schema.Section(type, List.copyOf(all.values()), point != null, variants, null);
@@ -129,7 +130,9 @@ final class SchemaReader {
           throw new IllegalArgumentException(name(component) + " needs the @Key annotation");
         }
       } else if (component.getType() == Map.class) {
-        plugins.extensions(valueType(component)).forEach(one -> entries.add(entry(one, here)));
+        plugins
+            .extensions(valueType(component))
+            .forEach(extension -> entries.add(entry(extension, here)));
       } else if (component.getType().isRecord()) {
         collect(component.getType(), here, null, true, entries);
       } else if (chosen != null) {
@@ -139,10 +142,13 @@ final class SchemaReader {
   }
 
   private Around within(Extension extension, Around around) {
-    Around own = around.with(extension.settings());
+    Around inherited = around.with(extension.settings());
     boolean isBuiltIn = plugins.ownerOf(extension.settings()).isBuiltIn();
     return new Around(
-        own.effect, own.isFileOnly, own.storesSecrets && isBuiltIn, isBuiltIn ? own.format : 3);
+        inherited.effect,
+        inherited.isFileOnly,
+        inherited.storesSecrets && isBuiltIn,
+        isBuiltIn ? inherited.format : 3);
   }
 
   static List<RecordComponent> components(Class<?> record) {
@@ -183,9 +189,9 @@ final class SchemaReader {
     boolean isOptional =
         component.getAnnotatedType().isAnnotationPresent(Nullable.class)
             && !(component.getType().isInterface() && schema instanceof Schema.Section);
-    if (schema instanceof Schema.One one && !key.defaultValue().isEmpty()) {
+    if (schema instanceof Schema.One scalar && !key.defaultValue().isEmpty()) {
       try {
-        var unused = one.parse(key.defaultValue());
+        var unused = scalar.parse(key.defaultValue());
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
             "The default of " + name(component) + " " + e.getMessage(), e);
@@ -215,13 +221,14 @@ final class SchemaReader {
           schema(component, valueType(component), false, around) instanceof Schema.Section element
               ? new Schema.Named(element)
               : new Schema.Missing();
-      case Class<?> one when SINGLE_VALUES.contains(one) || one.isEnum() ->
-          new Schema.One(one, sized);
-      case Class<?> one when one.isRecord() -> section(one.asSubclass(Record.class), around);
+      case Class<?> scalarType when SINGLE_VALUES.contains(scalarType) || scalarType.isEnum() ->
+          new Schema.One(scalarType, sized);
+      case Class<?> recordType when recordType.isRecord() ->
+          section(recordType.asSubclass(Record.class), around);
       case Class<?> point when point.isInterface() ->
           plugins.extensions(point).stream()
               .findFirst()
-              .<Schema>map(one -> section(one.settings(), around))
+              .<Schema>map(extension -> section(extension.settings(), around))
               .orElseGet(Schema.Missing::new);
       default ->
           throw new IllegalArgumentException(

@@ -73,7 +73,7 @@ public record SecretsConfiguration(
 
   private static boolean areKeys(String text) {
     return text.length() < TEXT_MAX
-        && split(text).stream().allMatch(one -> one.matches("[!-~]{32,}"));
+        && split(text).stream().allMatch(candidate -> candidate.matches("[!-~]{32,}"));
   }
 
   private static List<String> split(String text) {

@@ -49,8 +49,8 @@ public final class SettingSecrets {
   }
 
   public Map<String, JsonNode> replace(
-      Map<String, JsonNode> values, SecretFields.Replacement each) {
-    return visit(values, secret -> each.of(secret.name, secret.text));
+      Map<String, JsonNode> values, SecretFields.Replacement replacement) {
+    return visit(values, secret -> replacement.of(secret.name, secret.text));
   }
 
   /// With valid values in place of missing secrets, so that their entries keep their backlogs.

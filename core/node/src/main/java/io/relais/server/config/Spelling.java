@@ -13,11 +13,13 @@ public final class Spelling {
   static String kebab(String camelCase) {
     var kebab = new StringBuilder();
     for (int i = 0; i < camelCase.length(); i++) {
-      char one = camelCase.charAt(i);
-      if (i > 0 && Character.isUpperCase(one) && !Character.isUpperCase(camelCase.charAt(i - 1))) {
+      char character = camelCase.charAt(i);
+      if (i > 0
+          && Character.isUpperCase(character)
+          && !Character.isUpperCase(camelCase.charAt(i - 1))) {
         kebab.append('-');
       }
-      kebab.append(Character.toLowerCase(one));
+      kebab.append(Character.toLowerCase(character));
     }
     return kebab.toString();
   }
@@ -37,8 +39,8 @@ public final class Spelling {
 
   /// Edits (insert, delete, replace, swap of neighbours) from one to the other, case and `-`
   /// against `_` not counted.
-  static int distance(String one, String other) {
-    String a = one.toLowerCase(Locale.ROOT).replace('_', '-');
+  static int distance(String text, String other) {
+    String a = text.toLowerCase(Locale.ROOT).replace('_', '-');
     String b = other.toLowerCase(Locale.ROOT).replace('_', '-');
     int[][] edits = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {

@@ -125,15 +125,15 @@ public record TelemetryRuleConfiguration(
           LimitsConfiguration.NEVER);
     }
     violations.entries("computed", computed.size(), COMPUTED_MAX);
-    List<String> made = computed.stream().map(Computed::name).toList();
-    checkUnique("computed.%d.name", made, violations);
+    List<String> computedNames = computed.stream().map(Computed::name).toList();
+    checkUnique("computed.%d.name", computedNames, violations);
     if (retention != null) {
       violations.range("retention", retention, Duration.ofSeconds(1), LimitsConfiguration.NEVER);
     }
     checkName("time-field", timeField, violations);
     violations.entries("fields", fields.size(), Rule.FIELDS_MAX);
     violations.entries("alarms", alarms.size(), ALARMS_MAX);
-    List<String> kept = fields.stream().map(Field::storedName).toList();
+    List<String> storedNames = fields.stream().map(Field::storedName).toList();
     checkUnique(
         "fields.%d.from", fields.stream().map(one -> one.unique(one.from)).toList(), violations);
     checkUnique(
@@ -144,10 +144,10 @@ public record TelemetryRuleConfiguration(
       String field = alarms.get(i).field();
       violations.require(
           field == null
-              || kept.isEmpty()
+              || storedNames.isEmpty()
               || otherFields
-              || kept.contains(field)
-              || made.contains(field),
+              || storedNames.contains(field)
+              || computedNames.contains(field),
           "alarms." + i + ".field",
           "is '%s', but the rule stores no field with this name".formatted(field));
     }

@@ -91,24 +91,25 @@ public record TenantConfiguration(
     violations.entries("tenants", all.size(), TENANTS_MAX);
     Map<List<String>, String> owners = new HashMap<>();
     TenantSettings before = null;
-    for (TenantSettings one :
+    for (TenantSettings current :
         all.entrySet().stream()
             .map(entry -> entry.getValue().settings(entry.getKey()))
             .sorted(Comparator.comparing(tenant -> tenant.mount().prefix()))
             .toList()) {
-      String key = "tenants." + one.name() + ".";
-      if (before != null && one.mount().prefix().startsWith(before.mount().prefix())) {
+      String key = "tenants." + current.name() + ".";
+      if (before != null && current.mount().prefix().startsWith(before.mount().prefix())) {
         violations.add(
             key + "mount-point",
             "is '%s', which the tenant %s would see within '%s'; choose another"
-                .formatted(one.mount().prefix(), before.name(), before.mount().prefix()));
+                .formatted(current.mount().prefix(), before.name(), before.mount().prefix()));
       }
-      Map.of("listeners", one.listeners(), "users", one.users(), "groups", one.groups())
+      Map.of("listeners", current.listeners(), "users", current.users(), "groups", current.groups())
           .forEach(
               (kind, names) -> {
                 for (String name : names) {
-                  String owner = owners.computeIfAbsent(List.of(kind, name), unused -> one.name());
-                  if (!owner.equals(one.name())) {
+                  String owner =
+                      owners.computeIfAbsent(List.of(kind, name), unused -> current.name());
+                  if (!owner.equals(current.name())) {
                     violations.add(
                         key + kind,
                         "has '%s', which also belongs to the tenant %s; remove it from one of the tenants"
@@ -116,16 +117,17 @@ public record TenantConfiguration(
                   }
                 }
               });
-      before = one;
+      before = current;
     }
   }
 
   /// A forgotten user, or a name that nothing checks, would see all tenants.
   static Optional<String> warning(
       Map<String, TenantConfiguration> all, List<ListenerConfiguration> listeners) {
-    boolean goesByLogin =
-        all.values().stream().anyMatch(one -> !one.users.isEmpty() || !one.groups.isEmpty());
-    return goesByLogin && listeners.stream().noneMatch(ListenerConfiguration::tenantsOnly)
+    boolean assignsByLogin =
+        all.values().stream()
+            .anyMatch(tenant -> !tenant.users.isEmpty() || !tenant.groups.isEmpty());
+    return assignsByLogin && listeners.stream().noneMatch(ListenerConfiguration::tenantsOnly)
         ? Optional.of(
             "A client that belongs to no tenant sees the topics of all tenants. Set tenants-only: true on the"
                 + " listeners that tenants use")

@@ -43,14 +43,14 @@ class DeclarationsTest {
 
                 @Override
                 public void plan(
-                    Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+                    Map<String, JsonNode> desired, Set<String> removed, ChangeSet changes) {
                   BiConsumer<String, Note> put =
                       (name, note) -> {
                         if (changes.differs(name, notes.get(name), note)) {
                           changes.add(() -> notes.change(name, note));
                         }
                       };
-                  changes.each(wanted, Note.class, put);
+                  changes.each(desired, Note.class, put);
                   removed.forEach(name -> put.accept(name, null));
                 }
               }));

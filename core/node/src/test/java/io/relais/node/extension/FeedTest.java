@@ -17,8 +17,8 @@ class FeedTest {
     feed.close();
   }
 
-  private void offer(String... texts) {
-    for (String text : texts) {
+  private void offer(String... events) {
+    for (String text : events) {
       feed.offer(60, () -> heard.add(text));
     }
   }

@@ -88,8 +88,8 @@ public final class MemoryDocuments implements DocumentStore {
   }
 
   @Override
-  public boolean hasFormat(int wanted) {
-    return format >= wanted;
+  public boolean hasFormat(int requiredFormat) {
+    return format >= requiredFormat;
   }
 
   @Override
@@ -125,7 +125,7 @@ public final class MemoryDocuments implements DocumentStore {
           case Command.PutDocument put ->
               new Outcome.Found(texts(put.collection()).put(put.id(), put.content()) != null);
           case Command.Together all -> {
-            all.changes().forEach(one -> submit(one).join());
+            all.changes().forEach(part -> submit(part).join());
             yield new Outcome.Found(true);
           }
           case Command.ReplaceDocument swap ->

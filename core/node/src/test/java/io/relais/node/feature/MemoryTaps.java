@@ -54,7 +54,7 @@ public final class MemoryTaps implements Taps {
       String filter, @Nullable String after, int limit) {
     List<Retained> page =
         retained.tailMap(requireNonNullElse(after, ""), false).values().stream()
-            .filter(kept -> Topics.matches(filter, kept.message.topic()))
+            .filter(entry -> Topics.matches(filter, entry.message.topic()))
             .limit(limit)
             .toList();
     return CompletableFuture.completedFuture(

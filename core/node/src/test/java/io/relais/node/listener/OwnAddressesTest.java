@@ -16,6 +16,6 @@ class OwnAddressesTest {
     assertThat(List.of("docker0", "br-0123456789ab", "veth12ab", "virbr0", "podman1"))
         .noneMatch(name -> OwnAddresses.isForDevices(name, HOME));
     assertThat(List.of("127.0.0.1", "169.254.1.1", "fe80::1"))
-        .noneMatch(at -> OwnAddresses.isForDevices("eth0", InetAddress.ofLiteral(at)));
+        .noneMatch(address -> OwnAddresses.isForDevices("eth0", InetAddress.ofLiteral(address)));
   }
 }

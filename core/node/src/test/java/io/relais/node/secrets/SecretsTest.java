@@ -28,12 +28,15 @@ class SecretsTest {
   private Running start(String... configured) {
     var keyring =
         new Keyring(
-            Stream.of(configured).map(one -> one.repeat(32)).toList(), List.of(), files::addAll);
+            Stream.of(configured).map(letter -> letter.repeat(32)).toList(),
+            List.of(),
+            files::addAll);
     var secrets = new Secrets(store, keyring, () -> exchange.run(), () -> keyInBackups);
     return new Running(
         secrets,
         keyring,
-        secrets.collection("tokens", String.class, (token, each) -> each.of("token", token)));
+        secrets.collection(
+            "tokens", String.class, (token, replacement) -> replacement.of("token", token)));
   }
 
   private String stored() {
@@ -130,14 +133,14 @@ class SecretsTest {
   @Test
   void a_configured_key_leaves_the_file_unless_that_is_where_it_is_configured(@TempDir Path data)
       throws IOException {
-    String own = "a".repeat(32);
+    String configuredKey = "a".repeat(32);
     String other = "b".repeat(32);
-    Path file = Files.writeString(data.resolve("secret.key"), own);
+    Path file = Files.writeString(data.resolve("secret.key"), configuredKey);
 
     Keyring.open(new SecretsConfiguration(null, file, null), data).add(List.of(other));
-    assertThat(Files.readAllLines(file)).containsExactly(own, other);
+    assertThat(Files.readAllLines(file)).containsExactly(configuredKey, other);
 
-    Keyring.open(new SecretsConfiguration(own, null, null), data);
+    Keyring.open(new SecretsConfiguration(configuredKey, null, null), data);
     assertThat(file).hasContent(other);
   }
 }

@@ -32,9 +32,9 @@ class HostPortTest {
 
   @Test
   void what_is_no_address_says_how_to_write_one() {
-    for (String wrong :
+    for (String invalid :
         new String[] {"", "1883", ":1883", "::1:1883", "host", "host:", "host:65536", "a b:1"}) {
-      assertThatIllegalArgumentException().as(wrong).isThrownBy(() -> HostPort.parse(wrong));
+      assertThatIllegalArgumentException().as(invalid).isThrownBy(() -> HostPort.parse(invalid));
     }
   }
 }

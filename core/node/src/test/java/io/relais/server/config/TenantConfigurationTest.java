@@ -25,8 +25,8 @@ class TenantConfigurationTest {
     "groups=staff, which also belongs to the tenant acme",
     "listeners=misspelled, the listeners are"
   })
-  void what_would_let_tenants_meet_is_refused(String setting, String why) {
-    assertThatThrownBy(() -> besideAcme("tenants.other." + setting)).hasMessageContaining(why);
+  void what_would_let_tenants_meet_is_refused(String setting, String reason) {
+    assertThatThrownBy(() -> besideAcme("tenants.other." + setting)).hasMessageContaining(reason);
   }
 
   @Test

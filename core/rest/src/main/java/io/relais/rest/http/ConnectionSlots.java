@@ -21,9 +21,9 @@ final class ConnectionSlots {
   private final Set<HttpConnection> replaceable = new LinkedHashSet<>(); // the oldest first
   private final Map<String, Integer> ofAddress = new HashMap<>();
 
-  public ConnectionSlots(int max, int ofAddressMax) {
+  public ConnectionSlots(int max, int maxPerAddress) {
     this.max = max;
-    this.ofAddressMax = ofAddressMax;
+    this.ofAddressMax = maxPerAddress;
   }
 
   /// The connection that must close, and the reason.
@@ -51,11 +51,11 @@ final class ConnectionSlots {
 
   /// @param address null: any address
   private HttpConnection oldest(@Nullable String address, HttpConnection otherwise) {
-    Iterator<HttpConnection> each = replaceable.iterator();
-    while (each.hasNext()) {
-      HttpConnection one = each.next();
-      if (address == null || address.equals(one.address())) {
-        return one;
+    Iterator<HttpConnection> iterator = replaceable.iterator();
+    while (iterator.hasNext()) {
+      HttpConnection candidate = iterator.next();
+      if (address == null || address.equals(candidate.address())) {
+        return candidate;
       }
     }
     return otherwise;

@@ -132,11 +132,11 @@ public final class Exchange {
   }
 
   public OutputStream getResponseBody() {
-    AnswerBody there = answer;
-    if (there == null) {
+    AnswerBody stream = answer;
+    if (stream == null) {
       throw new IllegalStateException("The response has not started");
     }
-    return there;
+    return stream;
   }
 
   /// Ends HTTP on this connection, which continues with another protocol.

@@ -50,11 +50,11 @@ final class HttpConnection implements Runnable {
   private volatile @Nullable Reason late;
 
   /// @param address the address block whose limits apply
-  HttpConnection(WebServer server, Socket socket, ConnectionSlots places, String address) {
+  HttpConnection(WebServer server, Socket socket, ConnectionSlots slots, String address) {
     this.server = server;
     this.socket = socket;
     this.stream = socket;
-    this.places = places;
+    this.places = slots;
     this.address = address;
   }
 
@@ -138,13 +138,13 @@ final class HttpConnection implements Runnable {
     return more;
   }
 
-  private void refuse(BadRequestException why) throws IOException {
+  private void refuse(BadRequestException error) throws IOException {
     byte[] problem =
         Json.MAPPER.writeValueAsBytes(
-            new Problem("about:blank", why.title(), why.status(), why.getMessage(), null));
+            new Problem("about:blank", error.title(), error.status(), error.getMessage(), null));
     String head =
         "HTTP/1.1 %d %s\r\nContent-Type: application/problem+json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n"
-            .formatted(why.status(), why.title(), problem.length);
+            .formatted(error.status(), error.title(), problem.length);
     out.write(RequestHead.bytes(head));
     out.write(problem);
     out.flush();
@@ -162,24 +162,24 @@ final class HttpConnection implements Runnable {
         return -1;
       }
     }
-    int looked = from;
+    int scanned = from;
     while (true) {
-      for (; looked < to; looked++) {
+      for (; scanned < to; scanned++) {
         boolean ends =
-            buffer[looked] == '\n'
-                && looked > from
-                && (buffer[looked - 1] == '\n'
-                    || (looked > from + 1
-                        && buffer[looked - 1] == '\r'
-                        && buffer[looked - 2] == '\n'));
+            buffer[scanned] == '\n'
+                && scanned > from
+                && (buffer[scanned - 1] == '\n'
+                    || (scanned > from + 1
+                        && buffer[scanned - 1] == '\r'
+                        && buffer[scanned - 2] == '\n'));
         if (ends) {
-          return looked + 1;
+          return scanned + 1;
         }
       }
       if (to == buffer.length) {
         int moved = from;
         makeRoom();
-        looked -= moved - from;
+        scanned -= moved - from;
       }
       if (!fill()) {
         return -1;
@@ -238,10 +238,10 @@ final class HttpConnection implements Runnable {
     if (from == to) {
       return in.read(into, at, count);
     }
-    int there = Math.min(count, to - from);
-    System.arraycopy(buffer, from, into, at, there);
-    from += there;
-    return there;
+    int available = Math.min(count, to - from);
+    System.arraycopy(buffer, from, into, at, available);
+    from += available;
+    return available;
   }
 
   int read() throws IOException {

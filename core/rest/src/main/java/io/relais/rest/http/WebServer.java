@@ -111,9 +111,9 @@ public final class WebServer implements AutoCloseable {
   }
 
   private void admit(Socket peer) {
-    ConnectionSlots places = Loopback.isAddress(peer.getRemoteSocketAddress()) ? here : elsewhere;
-    var connection = new HttpConnection(this, peer, places, AddressBlock.of(peer.getInetAddress()));
-    ConnectionSlots.Leaving leaving = places.enter(connection);
+    ConnectionSlots slots = Loopback.isAddress(peer.getRemoteSocketAddress()) ? here : elsewhere;
+    var connection = new HttpConnection(this, peer, slots, AddressBlock.of(peer.getInetAddress()));
+    ConnectionSlots.Leaving leaving = slots.enter(connection);
     if (leaving != null) {
       refusals.count(leaving.reason());
       leaving.connection().abort();
@@ -126,8 +126,8 @@ public final class WebServer implements AutoCloseable {
 
   /// Closes connections whose clients are too slow.
   void endLate(long now) {
-    for (ConnectionSlots places : List.of(here, elsewhere)) {
-      places.all().forEach(connection -> connection.endIfLate(now));
+    for (ConnectionSlots slots : List.of(here, elsewhere)) {
+      slots.all().forEach(connection -> connection.endIfLate(now));
     }
   }
 

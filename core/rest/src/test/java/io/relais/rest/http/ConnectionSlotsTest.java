@@ -51,19 +51,19 @@ class ConnectionSlotsTest {
 
   @Test
   void who_signed_in_keeps_the_place_until_the_answer() {
-    HttpConnection known = from("a");
-    HttpConnection stranger = from("a");
+    HttpConnection authenticated = from("a");
+    HttpConnection anonymous = from("a");
     HttpConnection next = from("a");
-    places.enter(known);
-    places.keep(known);
-    places.enter(stranger);
-    assertThat(places.enter(next)).isEqualTo(new Leaving(stranger, Reason.ADDRESS));
+    places.enter(authenticated);
+    places.keep(authenticated);
+    places.enter(anonymous);
+    assertThat(places.enter(next)).isEqualTo(new Leaving(anonymous, Reason.ADDRESS));
     places.keep(next);
     HttpConnection refused = from("a");
     assertThat(places.enter(refused)).isEqualTo(new Leaving(refused, Reason.ADDRESS));
 
-    places.release(known);
-    assertThat(places.enter(refused)).isEqualTo(new Leaving(known, Reason.ADDRESS));
+    places.release(authenticated);
+    assertThat(places.enter(refused)).isEqualTo(new Leaving(authenticated, Reason.ADDRESS));
   }
 
   @Test

@@ -77,12 +77,12 @@ class WebServerTest {
       }
       default -> {
         byte[] body = exchange.getRequestBody().readAllBytes();
-        byte[] said =
+        byte[] echo =
             "<%s %s>"
                 .formatted(exchange.getRequestMethod(), new String(body, ISO_8859_1))
                 .getBytes(ISO_8859_1);
-        exchange.sendResponseHeaders(200, said.length);
-        exchange.getResponseBody().write(said);
+        exchange.sendResponseHeaders(200, echo.length);
+        exchange.getResponseBody().write(echo);
       }
     }
   }
@@ -113,7 +113,7 @@ class WebServerTest {
 
   @Test
   void requests_follow_each_other_on_a_connection_whatever_their_bodies() throws IOException {
-    String answers =
+    String responses =
         ask(
             "POST / HTTP/1.1\r\n"
                 + "Host: a\r\n"
@@ -136,7 +136,7 @@ class WebServerTest {
                 + "Host: a\r\n\r\n"
                 + LAST);
 
-    assertThat(answers)
+    assertThat(responses)
         .containsSubsequence(
             "<POST one>", "<POST two>", "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200", "<PUT three>")
         .endsWith("<GET >")
@@ -147,14 +147,14 @@ class WebServerTest {
   void an_answer_can_be_read_though_its_request_was_not() throws IOException {
     String body = "x".repeat(4 << 20);
 
-    String answer =
+    String response =
         ask(
             "POST /deaf HTTP/1.1\r\nHost: a\r\nContent-Length: "
                 + body.length()
                 + "\r\n\r\n"
                 + body);
 
-    assertThat(answer).startsWith("HTTP/1.1 401").contains("Connection: close");
+    assertThat(response).startsWith("HTTP/1.1 401").contains("Connection: close");
   }
 
   @ParameterizedTest
@@ -207,9 +207,9 @@ class WebServerTest {
   @Test
   void unfinished_requests_make_room_and_those_who_signed_in_do_not() throws Exception {
     Socket stream = send("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
-    var heard = new StringBuilder();
-    while (!heard.toString().contains("begun")) {
-      heard.append((char) stream.getInputStream().read());
+    var received = new StringBuilder();
+    while (!received.toString().contains("begun")) {
+      received.append((char) stream.getInputStream().read());
     }
     for (int i = 0; i < 550; i++) {
       send(GET);
@@ -221,10 +221,10 @@ class WebServerTest {
     server.endLate(System.nanoTime() + TimeUnit.SECONDS.toNanos(70)); // as if they had passed
     assertThat(refusals.get(Reason.TIME)).isPositive();
     streamEnds.countDown();
-    while (!heard.toString().endsWith("0\r\n\r\n")) {
-      heard.append((char) stream.getInputStream().read());
+    while (!received.toString().endsWith("0\r\n\r\n")) {
+      received.append((char) stream.getInputStream().read());
     }
-    assertThat(heard).contains("ended");
+    assertThat(received).contains("ended");
   }
 
   @Test

@@ -33,17 +33,17 @@ public record Coverage(Map<String, Part> parts) {
   public boolean includes(Coverage other) {
     return other.parts.entrySet().stream()
         .allMatch(
-            one -> {
-              Part own = parts.get(one.getKey());
-              return own != null && own.includes(one.getValue());
+            entry -> {
+              Part localPart = parts.get(entry.getKey());
+              return localPart != null && localPart.includes(entry.getValue());
             });
   }
 
   public void write(DataOutputStream out) throws IOException {
     out.writeInt(parts.size());
-    for (Map.Entry<String, Part> one : parts.entrySet()) {
-      Part part = one.getValue();
-      out.writeUTF(one.getKey());
+    for (Map.Entry<String, Part> entry : parts.entrySet()) {
+      Part part = entry.getValue();
+      out.writeUTF(entry.getKey());
       out.writeLong(part.stream);
       out.writeLong(part.offset);
       out.writeInt(part.gaps.size());

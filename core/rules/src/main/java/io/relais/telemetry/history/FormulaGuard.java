@@ -11,7 +11,7 @@ public final class FormulaGuard {
       List.of("(^|[;\\t\\r\\n])(['\" ]*[=+\\-@])", "(^)('*[\\t\\r\\n])");
 
   private static final List<Pattern> GUARDED =
-      PLACES.reversed().stream().map(one -> Pattern.compile(one.replace(")(", ")'("))).toList();
+      PLACES.reversed().stream().map(regex -> Pattern.compile(regex.replace(")(", ")'("))).toList();
 
   private FormulaGuard() {}
 

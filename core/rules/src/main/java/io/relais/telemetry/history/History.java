@@ -55,8 +55,8 @@ public interface History extends Sink {
   /// Writes batches of different rules, with less work than one by one. After a failure, some may
   /// be stored.
   default void write(List<Write> all) throws IOException, InterruptedException {
-    for (Write one : all) {
-      write(one.batch, one.rejections);
+    for (Write pendingWrite : all) {
+      write(pendingWrite.batch, pendingWrite.rejections);
     }
   }
 
@@ -103,8 +103,8 @@ public interface History extends Sink {
   /// Tells the history that it lacks messages which it had confirmed before this start, and which
   /// the stream does not have any more. It then records the gap.
   ///
-  /// @param nothing an empty batch at the offset from which the stream continues
-  default void reportLoss(Batch nothing) throws IOException {}
+  /// @param emptyBatch an empty batch at the offset from which the stream continues
+  default void reportLoss(Batch emptyBatch) throws IOException {}
 
   /// Keeps the files readable for the previous version while the condition holds. Call it before
   /// [#change].

@@ -70,13 +70,13 @@ public record Query(
 
   /// A round step that gives about 600 points.
   public static long stepFor(long rangeMillis) {
-    long least = rangeMillis / (POINTS + POINTS / 4);
+    long minStepMillis = rangeMillis / (POINTS + POINTS / 4);
     return LongStream.concat(
             LongStream.of(1, 2, 5, 10, 20, 50, 100, 200, 500),
             Arrays.stream(STEP_SECONDS).mapToLong(seconds -> seconds * 1_000L))
-        .filter(step -> step >= least)
+        .filter(step -> step >= minStepMillis)
         .findFirst()
-        .orElse(TimeUnit.DAYS.toMillis(TimeUnit.MILLISECONDS.toDays(least) + 1));
+        .orElse(TimeUnit.DAYS.toMillis(TimeUnit.MILLISECONDS.toDays(minStepMillis) + 1));
   }
 
   /// The calendar months in a step; 0: steps have a fixed length.

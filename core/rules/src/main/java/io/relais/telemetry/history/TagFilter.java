@@ -11,8 +11,8 @@ public record TagFilter(Map<String, Set<String>> tags) {
     return tags.isEmpty() || matches(series.tags());
   }
 
-  public boolean matches(Map<String, String> own) {
+  public boolean matches(Map<String, String> seriesTags) {
     return tags.entrySet().stream()
-        .allMatch(tag -> tag.getValue().contains(own.getOrDefault(tag.getKey(), "")));
+        .allMatch(tag -> tag.getValue().contains(seriesTags.getOrDefault(tag.getKey(), "")));
   }
 }

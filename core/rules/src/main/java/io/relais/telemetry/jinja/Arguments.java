@@ -42,10 +42,10 @@ record Arguments(List<Object> listed, Map<String, Object> named, Scope scope) {
   /// As in Home Assistant, a conversion that fails needs the argument `default`.
   ///
   /// @param result null: the value could not be converted
-  Object orDefault(@Nullable Object result, int position, Object value, String wanted) {
+  Object orDefault(@Nullable Object result, int position, Object value, String expectedType) {
     Object found = result == null ? find(position, "default") : result;
     if (found == null) {
-      throw Python.typeMismatch(value, wanted);
+      throw Python.typeMismatch(value, expectedType);
     }
     return found;
   }

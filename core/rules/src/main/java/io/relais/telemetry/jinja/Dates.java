@@ -73,16 +73,16 @@ final class Dates {
     return time.toInstant().toEpochMilli() / 1e3;
   }
 
-  static Duration duration(Arguments with) {
+  static Duration duration(Arguments args) {
     require(
-        with.listed().isEmpty() && SECONDS.keySet().containsAll(with.named().keySet()),
+        args.listed().isEmpty() && SECONDS.keySet().containsAll(args.named().keySet()),
         "needs days=, hours=, minutes= or seconds= in timedelta");
     double seconds =
-        with.named().entrySet().stream()
+        args.named().entrySet().stream()
             .mapToDouble(
-                one ->
-                    SECONDS.getOrDefault(one.getKey(), 0.0)
-                        * Python.number(one.getValue()).doubleValue())
+                entry ->
+                    SECONDS.getOrDefault(entry.getKey(), 0.0)
+                        * Python.number(entry.getValue()).doubleValue())
             .sum();
     return Duration.ofMillis(Math.round(seconds * 1_000));
   }
@@ -117,10 +117,10 @@ final class Dates {
     return PLACE
         .matcher(format)
         .replaceAll(
-            place -> {
-              String pattern = PLACES.get(place.group());
+            directive -> {
+              String pattern = PLACES.get(directive.group());
               if (pattern == null) {
-                throw TemplateException.unknown("the format " + place.group());
+                throw TemplateException.unknown("the format " + directive.group());
               }
               return DateTimeFormatter.ofPattern(pattern, Locale.ROOT).format(time);
             });

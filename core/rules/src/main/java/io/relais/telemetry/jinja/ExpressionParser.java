@@ -27,7 +27,7 @@ final class ExpressionParser {
   private record Parameters(List<Expression> listed, Map<String, Expression> named) {
     Arguments of(Scope scope) {
       Map<String, Object> values = new LinkedHashMap<>();
-      named.forEach((name, one) -> values.put(name, one.of(scope)));
+      named.forEach((name, argument) -> values.put(name, argument.of(scope)));
       return new Arguments(values(listed, scope), values, scope);
     }
   }
@@ -55,12 +55,12 @@ final class ExpressionParser {
     return logical("or", true, () -> logical("and", false, this::not));
   }
 
-  private Expression logical(String word, boolean endsAt, Supplier<Expression> operand) {
+  private Expression logical(String word, boolean shortCircuitValue, Supplier<Expression> operand) {
     Expression first = operand.get();
     List<Step> steps = new ArrayList<>();
     while (tokens.skip(word)) {
       Expression right = operand.get();
-      steps.add((left, scope) -> Python.isTrue(left) == endsAt ? left : right.of(scope));
+      steps.add((left, scope) -> Python.isTrue(left) == shortCircuitValue ? left : right.of(scope));
     }
     return steps.isEmpty() ? first : chain(first, steps);
   }
@@ -95,9 +95,9 @@ final class ExpressionParser {
     }
     return scope -> {
       Object left = first.of(scope);
-      for (Comparison one : all) {
-        Object right = one.right.of(scope);
-        if (!Operators.holds(one.sign, left, right, scope)) {
+      for (Comparison comparison : all) {
+        Object right = comparison.right.of(scope);
+        if (!Operators.holds(comparison.sign, left, right, scope)) {
           return false;
         }
         left = right;
@@ -113,9 +113,9 @@ final class ExpressionParser {
     Expression first = arithmetic(level + 1);
     List<Step> steps = new ArrayList<>();
     while (ARITHMETIC.get(level).contains(tokens.word(0))) {
-      String sign = tokens.take();
+      String operator = tokens.take();
       Expression right = arithmetic(level + 1);
-      steps.add((left, scope) -> Operators.compute(sign, left, right.of(scope), scope));
+      steps.add((left, scope) -> Operators.compute(operator, left, right.of(scope), scope));
     }
     return steps.isEmpty() ? first : chain(first, steps);
   }
@@ -135,7 +135,7 @@ final class ExpressionParser {
   }
 
   private Step test() {
-    boolean wanted = !tokens.skip("not");
+    boolean expected = !tokens.skip("not");
     Filters.Filter test = Filters.test(tokens.name());
     boolean hasBareArgument =
         tokens.is(Tokens.Kind.NUMBER)
@@ -144,7 +144,7 @@ final class ExpressionParser {
             || (tokens.isName() && !AFTER_TEST.contains(tokens.word(0)));
     Step step =
         call(test, hasBareArgument ? new Parameters(List.of(signed()), Map.of()) : parameters());
-    return (value, scope) -> Python.isTrue(step.after(value, scope)) == wanted;
+    return (value, scope) -> Python.isTrue(step.after(value, scope)) == expected;
   }
 
   private Expression signed() {
@@ -249,7 +249,8 @@ final class ExpressionParser {
     return scope -> {
       Map<Object, Object> map = new LinkedHashMap<>();
       entries.forEach(
-          one -> map.put(Python.key(one.getKey().of(scope), scope), one.getValue().of(scope)));
+          entry ->
+              map.put(Python.key(entry.getKey().of(scope), scope), entry.getValue().of(scope)));
       return map;
     };
   }
@@ -283,7 +284,7 @@ final class ExpressionParser {
 
   private static List<Object> values(List<Expression> all, Scope scope) {
     List<Object> values = new ArrayList<>(all.size());
-    all.forEach(one -> values.add(one.of(scope)));
+    all.forEach(expression -> values.add(expression.of(scope)));
     return values;
   }
 }

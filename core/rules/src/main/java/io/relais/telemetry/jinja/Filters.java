@@ -17,7 +17,7 @@ final class Filters {
   private static final Pattern WORD = Pattern.compile("[^-\\s({\\[<]++");
 
   interface Filter {
-    Object apply(Object value, Arguments with);
+    Object apply(Object value, Arguments args);
   }
 
   private Filters() {}
@@ -26,33 +26,33 @@ final class Filters {
     return switch (name) {
       case "is_defined" -> (value, unused) -> Python.defined(value);
       case "default", "d" ->
-          (value, with) ->
+          (value, args) ->
               value instanceof Python.Undefined
-                      || (Python.isTrue(with.get(1, "boolean", false)) && !Python.isTrue(value))
-                  ? with.get(0, "default_value", "")
+                      || (Python.isTrue(args.get(1, "boolean", false)) && !Python.isTrue(value))
+                  ? args.get(0, "default_value", "")
                   : value;
       case "iif" ->
-          (value, with) -> {
+          (value, args) -> {
             Object plain =
                 Python.isTrue(value)
-                    ? with.get(0, "if_true", true)
-                    : with.get(1, "if_false", false);
-            return value instanceof Python.None ? with.get(2, "if_none", plain) : plain;
+                    ? args.get(0, "if_true", true)
+                    : args.get(1, "if_false", false);
+            return value instanceof Python.None ? args.get(2, "if_none", plain) : plain;
           };
-      case "float" -> (value, with) -> with.orDefault(Numbers.decimal(value), 0, value, "a number");
+      case "float" -> (value, args) -> args.orDefault(Numbers.decimal(value), 0, value, "a number");
       case "int" ->
-          (value, with) ->
-              with.orDefault(
-                  Numbers.integer(value, with.integer(1, "base", 10)), 0, value, "a number");
+          (value, args) ->
+              args.orDefault(
+                  Numbers.integer(value, args.integer(1, "base", 10)), 0, value, "a number");
       case "bool" ->
-          (value, with) -> with.orDefault(Numbers.flag(value), 0, value, "true or false");
+          (value, args) -> args.orDefault(Numbers.flag(value), 0, value, "true or false");
       case "round" ->
-          (value, with) ->
-              with.orDefault(
+          (value, args) ->
+              args.orDefault(
                   Numbers.rounded(
                       value,
-                      with.integer(0, "precision", 0),
-                      with.textOf(with.get(1, "method", ""))),
+                      args.integer(0, "precision", 0),
+                      args.textOf(args.get(1, "method", ""))),
                   2,
                   value,
                   "a number");
@@ -64,67 +64,69 @@ final class Filters {
                   : (Object) Math.abs(Python.number(value).doubleValue());
       case "multiply" -> arithmetic("*");
       case "add" -> arithmetic("+");
-      case "bitwise_and" -> (value, with) -> Python.integer(value) & Python.integer(with.get(0));
-      case "bitwise_or" -> (value, with) -> Python.integer(value) | Python.integer(with.get(0));
+      case "bitwise_and" -> (value, args) -> Python.integer(value) & Python.integer(args.get(0));
+      case "bitwise_or" -> (value, args) -> Python.integer(value) | Python.integer(args.get(0));
       case "as_datetime", "as_local" -> time(0, (time, unused) -> time);
       case "as_timestamp" -> time(0, (time, unused) -> Dates.seconds(time));
       case "timestamp_local", "timestamp_utc" -> time(0, (time, unused) -> Dates.iso(time));
       case "timestamp_custom" ->
           time(
               2,
-              (time, with) ->
+              (time, args) ->
                   Dates.formatted(
                       time,
-                      with.textOf(with.get(0, "date_format", "%Y-%m-%d %H:%M:%S")),
-                      with.scope()));
-      case "string" -> (value, with) -> with.textOf(value);
+                      args.textOf(args.get(0, "date_format", "%Y-%m-%d %H:%M:%S")),
+                      args.scope()));
+      case "string" -> (value, args) -> args.textOf(value);
       case "lower", "upper", "capitalize", "replace", "trim" ->
-          (value, with) ->
-              Methods.named(name.equals("trim") ? "strip" : name).apply(with.textOf(value), with);
+          (value, args) ->
+              Methods.named(name.equals("trim") ? "strip" : name).apply(args.textOf(value), args);
       case "title" ->
-          (value, with) ->
-              WORD.matcher(with.textOf(value))
+          (value, args) ->
+              WORD.matcher(args.textOf(value))
                   .replaceAll(word -> Matcher.quoteReplacement(Methods.capitalized(word.group())));
       case "truncate" -> Filters::truncated;
       case "format" ->
-          (value, with) -> Printer.percent(with.textOf(value), with.listed(), with.scope());
+          (value, args) -> Printer.percent(args.textOf(value), args.listed(), args.scope());
       case "tojson" ->
-          (value, with) -> Printer.literal(value, Printer.Style.TOJSON, with.scope(), 0);
+          (value, args) -> Printer.literal(value, Printer.Style.TOJSON, args.scope(), 0);
       case "to_json" ->
-          (value, with) -> Printer.literal(value, Printer.Style.TO_JSON, with.scope(), 0);
+          (value, args) -> Printer.literal(value, Printer.Style.TO_JSON, args.scope(), 0);
       case "from_json" -> Filters::fromJson;
-      case "length", "count" -> (value, with) -> (long) Python.length(value, with.scope());
+      case "length", "count" -> (value, args) -> (long) Python.length(value, args.scope());
       case "list" -> list((all, unused) -> all);
-      case "first" -> list((all, with) -> Python.item(all, 0L, with.scope()));
-      case "last" -> list((all, with) -> Python.item(all, -1L, with.scope()));
+      case "first" -> list((all, args) -> Python.item(all, 0L, args.scope()));
+      case "last" -> list((all, args) -> Python.item(all, -1L, args.scope()));
       case "join" ->
           list(
-              (all, with) ->
+              (all, args) ->
                   joined(
-                      attributes(all, with.find(1, "attribute"), with),
-                      with.textOf(with.get(0, "d", "")),
-                      with));
+                      attributes(all, args.find(1, "attribute"), args),
+                      args.textOf(args.get(0, "d", "")),
+                      args));
       case "sum" ->
           list(
-              (all, with) ->
-                  attributes(all, with.find(0, "attribute"), with).stream()
+              (all, args) ->
+                  attributes(all, args.find(0, "attribute"), args).stream()
                       .reduce(
-                          with.get(1, "start", 0L),
-                          (sum, one) -> Operators.compute("+", sum, one, with.scope())));
+                          args.get(1, "start", 0L),
+                          (sum, element) -> Operators.compute("+", sum, element, args.scope())));
       case "min" -> extreme("<");
       case "max" -> extreme(">");
       case "map" -> list(Filters::mapped);
       case "select", "reject" ->
           list(
-              (all, with) ->
-                  all.stream().filter(one -> passes(one, with) == name.equals("select")).toList());
+              (all, args) ->
+                  all.stream()
+                      .filter(element -> passes(element, args) == name.equals("select"))
+                      .toList());
       case "selectattr", "rejectattr" ->
           list(
-              (all, with) ->
+              (all, args) ->
                   all.stream()
                       .filter(
-                          one ->
-                              passes(attribute(one, with.get(0), with), with.rest())
+                          element ->
+                              passes(attribute(element, args.get(0), args), args.rest())
                                   == name.equals("selectattr"))
                       .toList());
       default -> throw TemplateException.unknown("the filter " + name);
@@ -156,16 +158,16 @@ final class Filters {
       case "gt" -> test(">");
       case "ge" -> test(">=");
       case "==", "!=", "<", "<=", ">", ">=", "in" ->
-          (value, with) -> Operators.holds(name, value, with.get(0), with.scope());
+          (value, args) -> Operators.holds(name, value, args.get(0), args.scope());
       default -> throw TemplateException.unknown("the test " + name);
     };
   }
 
-  private static Filter arithmetic(String sign) {
-    return (value, with) -> {
+  private static Filter arithmetic(String operator) {
+    return (value, args) -> {
       Double number = Numbers.decimal(value);
-      return with.orDefault(
-          number == null ? null : Operators.compute(sign, number, with.get(0), with.scope()),
+      return args.orDefault(
+          number == null ? null : Operators.compute(operator, number, args.get(0), args.scope()),
           1,
           value,
           "a number");
@@ -174,80 +176,86 @@ final class Filters {
 
   private static Filter time(
       int defaultPosition, BiFunction<OffsetDateTime, Arguments, Object> result) {
-    return (value, with) -> {
-      OffsetDateTime time = Dates.of(value, with.scope());
-      return with.orDefault(
-          time == null ? null : result.apply(time, with), defaultPosition, value, "a time");
+    return (value, args) -> {
+      OffsetDateTime time = Dates.of(value, args.scope());
+      return args.orDefault(
+          time == null ? null : result.apply(time, args), defaultPosition, value, "a time");
     };
   }
 
-  private static Object truncated(Object value, Arguments with) {
-    int length = with.integer(0, "length", 255);
-    if (Python.length(value, with.scope()) <= (long) length + with.integer(3, "leeway", 5)) {
+  private static Object truncated(Object value, Arguments args) {
+    int length = args.integer(0, "length", 255);
+    if (Python.length(value, args.scope()) <= (long) length + args.integer(3, "leeway", 5)) {
       return value;
     }
-    String end = with.textOf(with.get(2, "end", "..."));
+    String end = args.textOf(args.get(2, "end", "..."));
     String start =
         Methods.string(
-            Python.slice(value, 0L, (long) length - end.length(), with.scope()), with.scope());
-    int space = Python.isTrue(with.get(1, "killwords", false)) ? -1 : start.lastIndexOf(' ');
+            Python.slice(value, 0L, (long) length - end.length(), args.scope()), args.scope());
+    int space = Python.isTrue(args.get(1, "killwords", false)) ? -1 : start.lastIndexOf(' ');
     return (space < 0 ? start : start.substring(0, space)) + end;
   }
 
-  private static Object fromJson(Object value, Arguments with) {
-    String text = Methods.string(value, with.scope());
-    with.scope().spend(Scope.STEP * (100L + text.length() / 4));
+  private static Object fromJson(Object value, Arguments args) {
+    String text = Methods.string(value, args.scope());
+    args.scope().spend(Scope.STEP * (100L + text.length() / 4));
     try {
-      return Python.of(with.scope().json.apply(text));
+      return Python.of(args.scope().json.apply(text));
     } catch (IllegalArgumentException e) {
-      return with.orDefault(null, 0, value, "JSON");
+      return args.orDefault(null, 0, value, "JSON");
     }
   }
 
   private static Filter list(BiFunction<List<Object>, Arguments, Object> result) {
-    return (value, with) -> result.apply(Python.elements(value, with.scope()), with);
+    return (value, args) -> result.apply(Python.elements(value, args.scope()), args);
   }
 
-  static String joined(List<Object> all, String separator, Arguments with) {
-    with.scope().spend((long) all.size() * separator.length());
-    return all.stream().map(with::textOf).collect(Collectors.joining(separator));
+  static String joined(List<Object> all, String separator, Arguments args) {
+    args.scope().spend((long) all.size() * separator.length());
+    return all.stream().map(args::textOf).collect(Collectors.joining(separator));
   }
 
-  private static Filter extreme(String sign) {
+  private static Filter extreme(String operator) {
     return list(
-        (all, with) ->
+        (all, args) ->
             all.stream()
-                .reduce((best, one) -> Operators.holds(sign, one, best, with.scope()) ? one : best)
+                .reduce(
+                    (best, element) ->
+                        Operators.holds(operator, element, best, args.scope()) ? element : best)
                 .orElse(new Python.Undefined("element")));
   }
 
-  private static Object mapped(List<Object> all, Arguments with) {
-    if (with.listed().isEmpty()) {
-      return attributes(all, with.find(0, "attribute"), with).stream()
-          .map(one -> one instanceof Python.Undefined ? with.get(1, "default", one) : one)
+  private static Object mapped(List<Object> all, Arguments args) {
+    if (args.listed().isEmpty()) {
+      return attributes(all, args.find(0, "attribute"), args).stream()
+          .map(
+              element ->
+                  element instanceof Python.Undefined ? args.get(1, "default", element) : element)
           .toList();
     }
-    require(!with.text(0).equals("map"), "has a map within a map");
-    Filter each = named(with.text(0));
-    return all.stream().map(one -> each.apply(one, with.rest())).toList();
+    require(!args.text(0).equals("map"), "has a map within a map");
+    Filter filter = named(args.text(0));
+    return all.stream().map(element -> filter.apply(element, args.rest())).toList();
   }
 
-  private static List<Object> attributes(List<Object> all, @Nullable Object path, Arguments with) {
-    return path == null ? all : all.stream().map(one -> attribute(one, path, with)).toList();
+  private static List<Object> attributes(List<Object> all, @Nullable Object path, Arguments args) {
+    return path == null
+        ? all
+        : all.stream().map(element -> attribute(element, path, args)).toList();
   }
 
-  private static Object attribute(Object of, Object path, Arguments with) {
+  private static Object attribute(Object of, Object path, Arguments args) {
     Object found = of;
-    for (String key : with.textOf(path).split("\\.", Python.DEPTH_MAX)) {
+    for (String key : args.textOf(path).split("\\.", Python.DEPTH_MAX)) {
       found =
           Python.item(
-              found, key.matches("\\d{1,9}") ? (Object) Long.valueOf(key) : key, with.scope());
+              found, key.matches("\\d{1,9}") ? (Object) Long.valueOf(key) : key, args.scope());
     }
     return found;
   }
 
-  private static boolean passes(Object value, Arguments with) {
+  private static boolean passes(Object value, Arguments args) {
     return Python.isTrue(
-        with.listed().isEmpty() ? value : test(with.text(0)).apply(value, with.rest()));
+        args.listed().isEmpty() ? value : test(args.text(0)).apply(value, args.rest()));
   }
 }

@@ -13,29 +13,29 @@ import java.util.function.IntUnaryOperator;
 final class Methods {
   private Methods() {}
 
-  static Object function(String name, Arguments with) {
+  static Object function(String name, Arguments args) {
     return switch (name) {
       case "float", "int", "bool", "iif", "is_number", "as_timestamp", "as_datetime", "as_local" ->
-          Filters.named(name).apply(with.get(0), with.rest());
+          Filters.named(name).apply(args.get(0), args.rest());
       case "min", "max" ->
-          Filters.named(name).apply(with.listed().size() == 1 ? with.get(0) : with.listed(), with);
-      case "now", "utcnow" -> Dates.at(with.scope().nowMillis);
-      case "timedelta" -> Dates.duration(with);
-      case "namespace" -> new Python.Namespace(with.named());
-      case "range" -> range(with);
+          Filters.named(name).apply(args.listed().size() == 1 ? args.get(0) : args.listed(), args);
+      case "now", "utcnow" -> Dates.at(args.scope().nowMillis);
+      case "timedelta" -> Dates.duration(args);
+      case "namespace" -> new Python.Namespace(args.named());
+      case "range" -> range(args);
       default -> throw TemplateException.unknown("the function " + name);
     };
   }
 
-  private static List<Long> range(Arguments with) {
-    boolean hasStart = with.listed().size() > 1;
-    long end = Python.integer(with.get(hasStart ? 1 : 0));
-    long step = with.integer(2, "", 1);
+  private static List<Long> range(Arguments args) {
+    boolean hasStart = args.listed().size() > 1;
+    long end = Python.integer(args.get(hasStart ? 1 : 0));
+    long step = args.integer(2, "", 1);
     List<Long> all = new ArrayList<>();
-    for (long i = hasStart ? Python.integer(with.get(0)) : 0;
+    for (long i = hasStart ? Python.integer(args.get(0)) : 0;
         step < 0 ? i > end : i < end;
         i += step) {
-      with.scope().spend(Scope.STEP);
+      args.scope().spend(Scope.STEP);
       all.add(i);
     }
     return all;
@@ -44,9 +44,9 @@ final class Methods {
   static Filters.Filter named(String name) {
     return switch (name) {
       case "get" ->
-          (value, with) -> {
-            Object found = Python.item(map(value), with.get(0), with.scope());
-            return found instanceof Python.Undefined ? with.get(1, "", Python.NONE) : found;
+          (value, args) -> {
+            Object found = Python.item(map(value), args.get(0), args.scope());
+            return found instanceof Python.Undefined ? args.get(1, "", Python.NONE) : found;
           };
       case "keys" -> members((key, unused) -> key);
       case "values" -> members((unused, value) -> value);
@@ -54,29 +54,29 @@ final class Methods {
       case "lower" -> ofText((text, unused) -> recased(text, Character::toLowerCase));
       case "upper" -> ofText((text, unused) -> recased(text, Character::toUpperCase));
       case "capitalize" -> ofText((text, unused) -> capitalized(text));
-      case "strip", "lstrip", "rstrip" -> ofText((text, with) -> stripped(text, name, with));
+      case "strip", "lstrip", "rstrip" -> ofText((text, args) -> stripped(text, name, args));
       case "startswith" ->
-          ofText((text, with) -> text.startsWith(string(with.get(0), with.scope())));
-      case "endswith" -> ofText((text, with) -> text.endsWith(string(with.get(0), with.scope())));
+          ofText((text, args) -> text.startsWith(string(args.get(0), args.scope())));
+      case "endswith" -> ofText((text, args) -> text.endsWith(string(args.get(0), args.scope())));
       case "split" ->
           ofText(
-              (text, with) ->
+              (text, args) ->
                   split(
                       text,
-                      with.get(0, "sep", Python.NONE),
-                      with.integer(1, "maxsplit", -1),
-                      with));
+                      args.get(0, "sep", Python.NONE),
+                      args.integer(1, "maxsplit", -1),
+                      args));
       case "replace" ->
           ofText(
-              (text, with) ->
+              (text, args) ->
                   Filters.joined(
-                      split(text, with.text(0), with.integer(2, "count", -1), with),
-                      with.text(1),
-                      with));
+                      split(text, args.text(0), args.integer(2, "count", -1), args),
+                      args.text(1),
+                      args));
       case "join" ->
           ofText(
-              (text, with) ->
-                  Filters.joined(Python.elements(with.get(0), with.scope()), text, with));
+              (text, args) ->
+                  Filters.joined(Python.elements(args.get(0), args.scope()), text, args));
       case "format" -> ofText(Printer::braces);
       case "isoformat" -> Filters.named("timestamp_utc");
       case "timestamp" -> Filters.named("as_timestamp");
@@ -93,9 +93,9 @@ final class Methods {
   }
 
   private static Filters.Filter members(BinaryOperator<Object> result) {
-    return (value, with) ->
-        Python.elements(map(value), with.scope()).stream()
-            .map(key -> result.apply(key, Python.item(value, key, with.scope())))
+    return (value, args) ->
+        Python.elements(map(value), args.scope()).stream()
+            .map(key -> result.apply(key, Python.item(value, key, args.scope())))
             .toList();
   }
 
@@ -107,7 +107,7 @@ final class Methods {
   }
 
   private static Filters.Filter ofText(BiFunction<String, Arguments, Object> result) {
-    return (value, with) -> result.apply(string(value, with.scope()), with);
+    return (value, args) -> result.apply(string(value, args.scope()), args);
   }
 
   /// The methods of `String` take quadratic time for some letters.
@@ -123,9 +123,9 @@ final class Methods {
             + recased(text.substring(1), Character::toLowerCase);
   }
 
-  private static String stripped(String text, String method, Arguments with) {
-    String letters = string(with.get(0, "chars", " \t\r\n"), with.scope());
-    with.scope().spendSearch(text, letters);
+  private static String stripped(String text, String method, Arguments args) {
+    String letters = string(args.get(0, "chars", " \t\r\n"), args.scope());
+    args.scope().spendSearch(text, letters);
     int start = 0;
     int end = text.length();
     while (!method.equals("rstrip") && start < end && letters.indexOf(text.charAt(start)) >= 0) {
@@ -137,24 +137,24 @@ final class Methods {
     return text.substring(start, end);
   }
 
-  /// @param most cuts; negative: all
-  private static List<Object> split(String text, Object separator, int most, Arguments with) {
-    int limit = most < 0 ? -1 : most + 1;
+  /// @param maxSplits cuts; negative: all
+  private static List<Object> split(String text, Object separator, int maxSplits, Arguments args) {
+    int limit = maxSplits < 0 ? -1 : maxSplits + 1;
     if (separator instanceof Python.None) {
       return Python.elements(
-          text.isBlank() ? List.of() : List.of(text.strip().split("\\s++", limit)), with.scope());
+          text.isBlank() ? List.of() : List.of(text.strip().split("\\s++", limit)), args.scope());
     }
-    String sign = string(separator, with.scope());
-    require(!sign.isEmpty(), "searches for an empty string");
-    with.scope().spendSearch(text, sign);
+    String delimiter = string(separator, args.scope());
+    require(!delimiter.isEmpty(), "searches for an empty string");
+    args.scope().spendSearch(text, delimiter);
     List<Object> parts = new ArrayList<>();
     int start = 0;
-    for (int end = text.indexOf(sign);
-        end >= 0 && parts.size() != most;
-        end = text.indexOf(sign, start)) {
-      with.scope().spend(Scope.STEP);
+    for (int end = text.indexOf(delimiter);
+        end >= 0 && parts.size() != maxSplits;
+        end = text.indexOf(delimiter, start)) {
+      args.scope().spend(Scope.STEP);
       parts.add(text.substring(start, end));
-      start = end + sign.length();
+      start = end + delimiter.length();
     }
     parts.add(text.substring(start));
     return parts;

@@ -55,7 +55,7 @@ final class Numbers {
             : text;
     int start = digits.startsWith("-") ? 1 : 0;
     if (digits.length() > start
-        && digits.chars().skip(start).allMatch(one -> Character.digit(one, base) >= 0)) {
+        && digits.chars().skip(start).allMatch(digit -> Character.digit(digit, base) >= 0)) {
       var whole = new BigInteger(digits, base);
       require(whole.bitLength() < Long.SIZE, "has an integer beyond 64 bits");
       return whole.longValue();

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 final class Operators {
   private Operators() {}
 
-  static boolean holds(String sign, Object left, Object right, Scope scope) {
-    return switch (sign) {
+  static boolean holds(String operator, Object left, Object right, Scope scope) {
+    return switch (operator) {
       case "==" -> areEqual(left, right, scope, 0);
       case "!=" -> !areEqual(left, right, scope, 0);
       case "in" -> contains(right, left, scope);
@@ -29,19 +29,21 @@ final class Operators {
   private static boolean areEqual(Object left, Object right, Scope scope, int depth) {
     scope.spend(Scope.STEP + (left instanceof String text ? text.length() : 0));
     require(depth < Python.DEPTH_MAX, "compares values that are nested too deeply");
-    if (left instanceof List<?> one && right instanceof List<?> other) {
-      return one.size() == other.size()
-          && IntStream.range(0, one.size())
+    if (left instanceof List<?> leftList && right instanceof List<?> other) {
+      return leftList.size() == other.size()
+          && IntStream.range(0, leftList.size())
               .allMatch(
-                  i -> areEqual(Python.of(one.get(i)), Python.of(other.get(i)), scope, depth + 1));
+                  i ->
+                      areEqual(
+                          Python.of(leftList.get(i)), Python.of(other.get(i)), scope, depth + 1));
     }
-    if (left instanceof Map<?, ?> one && right instanceof Map<?, ?> other) {
-      return one.size() == other.size()
-          && one.keySet().stream()
+    if (left instanceof Map<?, ?> leftMap && right instanceof Map<?, ?> other) {
+      return leftMap.size() == other.size()
+          && leftMap.keySet().stream()
               .allMatch(
                   key ->
                       areEqual(
-                          Python.of(one.get(key)),
+                          Python.of(leftMap.get(key)),
                           Python.item(other, key, scope),
                           scope,
                           depth + 1));
@@ -56,15 +58,15 @@ final class Operators {
 
   /// @return NaN if one of them is that
   private static double order(Object left, Object right, Scope scope) {
-    if (left instanceof String one && right instanceof String other) {
-      return Printer.text(one, scope).compareTo(other);
+    if (left instanceof String leftString && right instanceof String other) {
+      return Printer.text(leftString, scope).compareTo(other);
     }
-    if (left instanceof Long one && right instanceof Long other) {
-      return one.compareTo(other);
+    if (left instanceof Long leftLong && right instanceof Long other) {
+      return leftLong.compareTo(other);
     }
-    double one = Python.number(left).doubleValue();
+    double leftValue = Python.number(left).doubleValue();
     double other = Python.number(right).doubleValue();
-    return one == other ? 0 : one - other;
+    return leftValue == other ? 0 : leftValue - other;
   }
 
   private static boolean contains(Object whole, Object part, Scope scope) {
@@ -75,39 +77,43 @@ final class Operators {
     }
     return whole instanceof Map<?, ?> map
         ? map.containsKey(Python.key(part, scope))
-        : Python.elements(whole, scope).stream().anyMatch(one -> areEqual(one, part, scope, 0));
+        : Python.elements(whole, scope).stream()
+            .anyMatch(element -> areEqual(element, part, scope, 0));
   }
 
-  static Object compute(String sign, Object left, Object right, Scope scope) {
-    if (sign.equals("~")
-        || (sign.equals("+") && left instanceof String && right instanceof String)) {
+  static Object compute(String operator, Object left, Object right, Scope scope) {
+    if (operator.equals("~")
+        || (operator.equals("+") && left instanceof String && right instanceof String)) {
       return Printer.text(left, scope) + Printer.text(right, scope);
     }
-    if (sign.equals("%") && left instanceof String format) {
+    if (operator.equals("%") && left instanceof String format) {
       return Printer.percent(
           format, right instanceof List ? Python.elements(right, scope) : List.of(right), scope);
     }
-    if (sign.equals("+") && left instanceof List && right instanceof List) {
-      return Stream.of(left, right).flatMap(one -> Python.elements(one, scope).stream()).toList();
+    if (operator.equals("+") && left instanceof List && right instanceof List) {
+      return Stream.of(left, right)
+          .flatMap(operand -> Python.elements(operand, scope).stream())
+          .toList();
     }
-    if (left instanceof OffsetDateTime time && (sign.equals("+") || sign.equals("-"))) {
-      return Dates.compute(time, sign.equals("+"), right);
+    if (left instanceof OffsetDateTime time && (operator.equals("+") || operator.equals("-"))) {
+      return Dates.compute(time, operator.equals("+"), right);
     }
     Number other = Python.number(right);
-    Number one = Python.number(left);
+    Number leftNumber = Python.number(left);
     require(
-        other.doubleValue() != 0 || !(sign.startsWith("/") || sign.equals("%")), "divides by 0");
-    if (one instanceof Long a
+        other.doubleValue() != 0 || !(operator.startsWith("/") || operator.equals("%")),
+        "divides by 0");
+    if (leftNumber instanceof Long a
         && other instanceof Long b
-        && !sign.equals("/")
-        && !(sign.equals("**") && b < 0)) {
-      return ofIntegers(sign, a, b);
+        && !operator.equals("/")
+        && !(operator.equals("**") && b < 0)) {
+      return ofIntegers(operator, a, b);
     }
-    return ofDecimals(sign, one.doubleValue(), other.doubleValue());
+    return ofDecimals(operator, leftNumber.doubleValue(), other.doubleValue());
   }
 
-  private static long ofIntegers(String sign, long left, long right) {
-    return switch (sign) {
+  private static long ofIntegers(String operator, long left, long right) {
+    return switch (operator) {
       case "+" -> Math.addExact(left, right);
       case "-" -> Math.subtractExact(left, right);
       case "*" -> Math.multiplyExact(left, right);
@@ -120,8 +126,8 @@ final class Operators {
     };
   }
 
-  private static double ofDecimals(String sign, double left, double right) {
-    return switch (sign) {
+  private static double ofDecimals(String operator, double left, double right) {
+    return switch (operator) {
       case "+" -> left + right;
       case "-" -> left - right;
       case "*" -> left * right;

@@ -39,7 +39,7 @@ final class Printer {
   static String text(Object value, Scope scope) {
     String text =
         switch (value) {
-          case String own -> own;
+          case String string -> string;
           case Double number -> decimal(number);
           case Number number -> number.toString();
           case Boolean flag -> flag ? "True" : "False";
@@ -88,17 +88,18 @@ final class Printer {
           case Boolean flag when isJson -> flag.toString();
           case Python.None unused when isJson -> "null";
           case List<?> list -> {
-            list.forEach(one -> parts.add(literal(Python.of(one), style, scope, depth + 1)));
+            list.forEach(
+                element -> parts.add(literal(Python.of(element), style, scope, depth + 1)));
             yield "[" + String.join("," + space, parts) + "]";
           }
           case Map<?, ?> map -> {
             map.forEach(
-                (key, one) ->
+                (key, entryValue) ->
                     parts.add(
                         literal(isJson ? text(key, scope) : key, style, scope, depth + 1)
                             + ":"
                             + space
-                            + literal(Python.of(one), style, scope, depth + 1)));
+                            + literal(Python.of(entryValue), style, scope, depth + 1)));
             if (style == Style.TOJSON) {
               Collections.sort(parts);
             }
@@ -124,7 +125,9 @@ final class Printer {
     String text =
         PERCENT
             .matcher(text(format, scope))
-            .replaceAll(place -> place.group().equals("%%") ? "%" : formatted(place, next, scope));
+            .replaceAll(
+                placeholder ->
+                    placeholder.group().equals("%%") ? "%" : formatted(placeholder, next, scope));
     require(!next.hasNext(), "has too many values for its format string");
     return text;
   }
@@ -138,21 +141,22 @@ final class Printer {
     return BRACES
         .matcher(format)
         .replaceAll(
-            place ->
+            placeholder ->
                 formatted(
-                    place,
-                    place.group("position").isEmpty()
+                    placeholder,
+                    placeholder.group("position").isEmpty()
                         ? next
-                        : List.of(values.get(Integer.parseInt(place.group("position")))).iterator(),
+                        : List.of(values.get(Integer.parseInt(placeholder.group("position"))))
+                            .iterator(),
                     values.scope()));
   }
 
-  private static String formatted(MatchResult place, Iterator<Object> values, Scope scope) {
+  private static String formatted(MatchResult placeholder, Iterator<Object> values, Scope scope) {
     require(values.hasNext(), "has too few values for its format string");
     Object value = values.next();
-    String type = requireNonNullElse(place.group("type"), "s");
+    String type = requireNonNullElse(placeholder.group("type"), "s");
     String text =
-        switch (place.group("digits") == null ? type : "." + type) {
+        switch (placeholder.group("digits") == null ? type : "." + type) {
           case "s" -> text(value, scope);
           case "d", "i" -> Long.toString(exact(value).toBigInteger().longValueExact());
           case "x" -> Long.toString(Python.integer(value), 16);
@@ -163,18 +167,19 @@ final class Printer {
                   + exact(value)
                       .abs()
                       .setScale(
-                          Integer.parseInt(requireNonNullElse(place.group("digits"), "6")),
+                          Integer.parseInt(requireNonNullElse(placeholder.group("digits"), "6")),
                           RoundingMode.HALF_EVEN)
                       .toPlainString();
-          default -> throw TemplateException.unknown("the format " + place.group());
+          default -> throw TemplateException.unknown("the format " + placeholder.group());
         };
     int missing =
         Math.max(
             0,
-            Integer.parseInt("0" + requireNonNullElse(place.group("width"), "")) - text.length());
+            Integer.parseInt("0" + requireNonNullElse(placeholder.group("width"), ""))
+                - text.length());
     return Matcher.quoteReplacement(
         text(
-            "0".equals(place.group("zero"))
+            "0".equals(placeholder.group("zero"))
                 ? text.replaceFirst("^-?", (text.startsWith("-") ? "-" : "") + "0".repeat(missing))
                 : " ".repeat(missing) + text,
             scope));

@@ -53,7 +53,7 @@ final class Python {
     return value;
   }
 
-  static TemplateException typeMismatch(Object value, String wanted) {
+  static TemplateException typeMismatch(Object value, String expectedType) {
     if (value instanceof Undefined(String name)) {
       return new TemplateException("cannot find " + shortened(name), true);
     }
@@ -66,7 +66,7 @@ final class Python {
           case List<?> unused -> "a list";
           default -> "an object";
         };
-    return new TemplateException("needs " + wanted + ", but gets " + found);
+    return new TemplateException("needs " + expectedType + ", but gets " + found);
   }
 
   private static String shortened(String text) {
@@ -124,7 +124,7 @@ final class Python {
       }
     } else if ((key instanceof Long || key instanceof Boolean)
         && (of instanceof List || of instanceof String)) {
-      List<?> list = of instanceof List<?> own ? own : elements(of, scope);
+      List<?> list = of instanceof List<?> sourceList ? sourceList : elements(of, scope);
       long position = integer(key);
       if (position >= -list.size() && position < list.size()) {
         return of(list.get(Math.floorMod(position, list.size())));
@@ -169,9 +169,9 @@ final class Python {
         };
     List<Object> elements = new ArrayList<>();
     all.forEach(
-        one -> {
+        element -> {
           scope.spend(Scope.STEP);
-          elements.add(of(one));
+          elements.add(of(element));
         });
     return elements;
   }

@@ -39,9 +39,9 @@ final class Scope {
   }
 
   Object get(String name) {
-    Object own = assigned.get(name);
-    if (own != null) {
-      return own;
+    Object assignedValue = assigned.get(name);
+    if (assignedValue != null) {
+      return assignedValue;
     }
     if (name.equals("this") || name.equals("states")) {
       throw TemplateException.unknown("Home Assistant states");

@@ -87,9 +87,9 @@ final class StatementParser {
     } while (tokens.skip("{%", "elif"));
     all.add(new Branch(unused -> true, otherwise("endif")));
     return (scope, out) -> {
-      for (Branch one : all) {
-        if (Python.isTrue(one.condition.of(scope))) {
-          one.body.write(scope, out);
+      for (Branch branch : all) {
+        if (Python.isTrue(branch.condition.of(scope))) {
+          branch.body.write(scope, out);
           return;
         }
       }

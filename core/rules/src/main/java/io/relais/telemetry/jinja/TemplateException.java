@@ -7,23 +7,23 @@ public final class TemplateException extends IllegalArgumentException {
 
   private final boolean lacksValue;
 
-  TemplateException(String why) {
-    this(why, false);
+  TemplateException(String message) {
+    this(message, false);
   }
 
-  TemplateException(String why, boolean lacksValue) {
-    super(why);
+  TemplateException(String message, boolean lacksValue) {
+    super(message);
     this.lacksValue = lacksValue;
   }
 
-  static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new TemplateException(otherwise);
+  static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new TemplateException(message);
     }
   }
 
-  static TemplateException unknown(String what) {
-    return new TemplateException("uses " + what + ", which Relais does not support");
+  static TemplateException unknown(String feature) {
+    return new TemplateException("uses " + feature + ", which Relais does not support");
   }
 
   /// Whether it has used an undefined value. That is usual where several values share a topic.

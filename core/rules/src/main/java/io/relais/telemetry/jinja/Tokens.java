@@ -176,10 +176,10 @@ final class Tokens {
     return take();
   }
 
-  TemplateException expected(String what) {
+  TemplateException expected(String description) {
     return new TemplateException(
         "needs "
-            + what
+            + description
             + (is(Kind.END) ? " at its end" : " at character " + (tokens.get(next).at + 1)));
   }
 

@@ -42,11 +42,11 @@ public final class FieldChoice {
     this.quality = quality;
     Layout layout = rule.layout();
     keepsOthers = rule.fields().isEmpty() || rule.otherFields();
-    for (Mapping one : rule.fields()) {
-      if (one.template() == null) {
-        listed.put(one.from(), one);
+    for (Mapping field : rule.fields()) {
+      if (field.template() == null) {
+        listed.put(field.from(), field);
       }
-      targets.add(one.name());
+      targets.add(field.name());
     }
     ignored = Set.copyOf(layout.ignore());
     used.addAll(layout.tags());
@@ -108,25 +108,25 @@ public final class FieldChoice {
       if (!ignored.isEmpty() && ignored.contains(source)) {
         return;
       }
-      Mapping own = listed.isEmpty() ? null : listed.get(source);
+      Mapping mapping = listed.isEmpty() ? null : listed.get(source);
       if (full.length() > Rule.NAME_MAX || (isContainer && depth == DEPTH_MAX)) {
         if (keepsOthers
             || outer != null
-            || listed.keySet().stream().anyMatch(one -> one.startsWith(source))) {
+            || listed.keySet().stream().anyMatch(listedPath -> listedPath.startsWith(source))) {
           points.onNotice(
               Unreadable.Reason.TOO_LARGE,
               "\"%s\" is left out: a name can have at most 8 levels and 200 characters. Keep it with a computed field, or ignore it."
                   .formatted(Texts.cut(source, 100)));
         }
       } else if (!isContainer) {
-        Mapping field = own == null ? unlisted(source, outer) : own;
+        Mapping field = mapping == null ? unlisted(source, outer) : mapping;
         if (field != null) {
           taker.take(field, value);
         }
       } else if (quality.isIgnored(value)) {
         Quality.report(source, points);
       } else {
-        Mapping inner = own != null && value instanceof Map ? own : outer;
+        Mapping inner = mapping != null && value instanceof Map ? mapping : outer;
         for (Map.Entry<?, ?> member : Trees.members(value).entrySet()) {
           String key = member.getKey().toString();
           if (Quality.isValueKey(key) && Quality.isBad(value)) {

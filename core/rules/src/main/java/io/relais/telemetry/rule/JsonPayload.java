@@ -58,11 +58,11 @@ public final class JsonPayload {
     try {
       return new JsonPayload(readsNested).parse(text, 0);
     } catch (Unreadable e) {
-      String mended = withNaN(text);
-      if (mended.equals(text)) {
+      String repaired = withNaN(text);
+      if (repaired.equals(text)) {
         throw e;
       }
-      return new JsonPayload(readsNested).parse(mended, 0);
+      return new JsonPayload(readsNested).parse(repaired, 0);
     }
   }
 
@@ -94,10 +94,10 @@ public final class JsonPayload {
       String where =
           at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
       // The rest of Jackson's message is about its own settings.
-      String what =
+      String detail =
           String.valueOf(e.getOriginalMessage())
               .split(": enable `| \\((start marker|for |not recognized)", 2)[0];
-      throw new Unreadable(Reason.INVALID_JSON, "Invalid JSON" + where + ": " + what);
+      throw new Unreadable(Reason.INVALID_JSON, "Invalid JSON" + where + ": " + detail);
     }
   }
 
@@ -154,19 +154,19 @@ public final class JsonPayload {
 
   /// Replaces [#NO_NUMBER] outside of quotes. All columns stay the same, for error messages.
   private static String withNaN(String text) {
-    var mended = new StringBuilder(text.length());
+    var repaired = new StringBuilder(text.length());
     Matcher word = NO_NUMBER.matcher(text);
     boolean isQuoted = false;
-    while (mended.length() < text.length()) {
-      int at = mended.length();
+    while (repaired.length() < text.length()) {
+      int at = repaired.length();
       char next = text.charAt(at);
       if (!isQuoted && word.region(at, text.length()).lookingAt()) {
-        mended.append("NaN").repeat(' ', word.end() - at - 3);
+        repaired.append("NaN").repeat(' ', word.end() - at - 3);
       } else {
-        mended.append(text, at, Math.min(text.length(), at + (next == '\\' ? 2 : 1)));
+        repaired.append(text, at, Math.min(text.length(), at + (next == '\\' ? 2 : 1)));
         isQuoted ^= next == '"';
       }
     }
-    return mended.toString();
+    return repaired.toString();
   }
 }

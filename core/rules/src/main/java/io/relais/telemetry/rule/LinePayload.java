@@ -82,9 +82,9 @@ public final class LinePayload {
       }
     }
     if (!measurement.equals(ruleName)) {
-      String own = tags.put("measurement", Texts.name(measurement));
-      if (own != null) {
-        tags.put("measurement_tag", own);
+      String existingTag = tags.put("measurement", Texts.name(measurement));
+      if (existingTag != null) {
+        tags.put("measurement_tag", existingTag);
       }
     }
     skipSpaces();
@@ -173,7 +173,7 @@ public final class LinePayload {
     }
   }
 
-  private void expect(boolean found, String what) throws Unreadable {
+  private void expect(boolean found, String expected) throws Unreadable {
     if (!found) {
       long line = 1 + text.chars().limit(at).filter(c -> c == '\n').count();
       int column = at - text.lastIndexOf('\n', at - 1);
@@ -184,7 +184,7 @@ public final class LinePayload {
               + ", column "
               + column
               + ": expected "
-              + what
+              + expected
               + ".");
     }
   }

@@ -55,14 +55,14 @@ public final class NamedFilter {
         }
       }
       filter.endings.removeIf(
-          one ->
-              one.isEmpty()
-                  || one.contains("+")
-                  || one.contains("#")
-                  || (filter.levels.size() == 1 && one.startsWith("$")));
+          ending ->
+              ending.isEmpty()
+                  || ending.contains("+")
+                  || ending.contains("#")
+                  || (filter.levels.size() == 1 && ending.startsWith("$")));
       rule.fields().stream()
-          .filter(one -> one.template() != null)
-          .forEach(one -> filter.addEnding(one.from()));
+          .filter(field -> field.template() != null)
+          .forEach(field -> filter.addEnding(field.from()));
     }
     return filter;
   }
@@ -85,9 +85,9 @@ public final class NamedFilter {
   }
 
   /// A filter that covers both; null: no topic matches both.
-  private static @Nullable String merged(String one, String other) {
-    String[] left = one.split("/", -1);
-    String[] right = other.split("/", -1);
+  private static @Nullable String merged(String first, String second) {
+    String[] left = first.split("/", -1);
+    String[] right = second.split("/", -1);
     var both = new StringJoiner("/");
     for (int i = 0; i < Math.max(left.length, right.length); i++) {
       String a = i < left.length ? left[i] : null;
@@ -113,11 +113,11 @@ public final class NamedFilter {
     require(!filter.startsWith("$"), "must not start with $: rules read client topics");
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     boolean unnamed = false;
-    String[] texts = filter.isEmpty() ? new String[0] : filter.split("/", -1);
-    for (String text : texts) {
+    String[] parts = filter.isEmpty() ? new String[0] : filter.split("/", -1);
+    for (String text : parts) {
       if (text.equals(FIELD_LEVELS)) {
         require(
-            levels.size() == texts.length - 1 && names.add(FIELD),
+            levels.size() == parts.length - 1 && names.add(FIELD),
             "can have {field...} only as its last level, and not together with {field}");
         levels.add(new Level("#", FIELD));
         continue;
@@ -137,7 +137,7 @@ public final class NamedFilter {
         require(
             text.length() == 1, "has the level \"" + text + "\". + and # must fill a whole level");
         require(
-            text.equals("+") || levels.size() == texts.length - 1,
+            text.equals("+") || levels.size() == parts.length - 1,
             "can have # only as its last level");
         unnamed = true;
       }
@@ -153,9 +153,9 @@ public final class NamedFilter {
     tagsTopic = unnamed;
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalArgumentException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalArgumentException(message);
     }
   }
 
@@ -192,7 +192,7 @@ public final class NamedFilter {
     String all = topicFilter();
     return endings.isEmpty()
         ? List.of(all)
-        : endings.stream().map(one -> all.substring(0, all.length() - 1) + one).toList();
+        : endings.stream().map(ending -> all.substring(0, all.length() - 1) + ending).toList();
   }
 
   /// The position of a named level, from 0; -1: no level has this name.
@@ -207,12 +207,12 @@ public final class NamedFilter {
 
   /// The named levels of a topic. It lacks some if it was recorded before the filter changed.
   public Map<String, String> levelsOf(String topic) {
-    String[] texts = topic.split("/", levels.size() + (levels.getLast().text.equals("#") ? 0 : 1));
+    String[] parts = topic.split("/", levels.size() + (levels.getLast().text.equals("#") ? 0 : 1));
     Map<String, String> named = new HashMap<>();
-    for (int i = 0; i < Math.min(texts.length, levels.size()); i++) {
+    for (int i = 0; i < Math.min(parts.length, levels.size()); i++) {
       String name = levels.get(i).name;
       if (name != null) {
-        named.put(name, texts[i]);
+        named.put(name, parts[i]);
       }
     }
     return named;
@@ -254,7 +254,8 @@ public final class NamedFilter {
         String ending = topic.substring(Math.min(start, topic.length()));
         return endings.isEmpty()
                 || endings.contains(ending)
-                || endings.stream().anyMatch(one -> Topics.matches("/" + one, "/" + ending))
+                || endings.stream()
+                    .anyMatch(endingFilter -> Topics.matches("/" + endingFilter, "/" + ending))
             ? new Match(tags, ending)
             : null;
       }

@@ -71,7 +71,10 @@ public final class PointReader {
     schema = rule.schema() == null ? null : libraries.schema(rule.schema());
     condition = rule.condition() == null ? null : libraries.expression(rule.condition());
     rule.computed()
-        .forEach(one -> computed.put(one.name(), libraries.expression(one.expression())));
+        .forEach(
+            computedField ->
+                computed.put(
+                    computedField.name(), libraries.expression(computedField.expression())));
   }
 
   /// @return no points if the payload is empty, or has no value that the rule keeps
@@ -195,11 +198,11 @@ public final class PointReader {
       var input = TemplateInput.of(arrival.message().payload(), arrival.millis());
       Map<String, Object> values =
           points.rows().isEmpty() ? new LinkedHashMap<>() : points.rows().getLast().values();
-      for (Map.Entry<Rule.Mapping, Template> one : templates.entrySet()) {
-        Rule.Mapping field = one.getKey();
+      for (Map.Entry<Rule.Mapping, Template> entry : templates.entrySet()) {
+        Rule.Mapping field = entry.getKey();
         try {
           String text =
-              Topics.matches(field.from(), arrival.topic()) ? input.render(one.getValue()) : "";
+              Topics.matches(field.from(), arrival.topic()) ? input.render(entry.getValue()) : "";
           if (field.map().isEmpty() ? !text.isEmpty() : field.map().containsKey(text)) {
             points.put(values, field.name(), converted(field, text, false));
           }
@@ -227,8 +230,8 @@ public final class PointReader {
         compute(payload.tree(), results);
         computedOfWhole = results;
       }
-      for (Map.Entry<String, Object> one : results.entrySet()) {
-        points.put(values, one.getKey(), one.getValue());
+      for (Map.Entry<String, Object> entry : results.entrySet()) {
+        points.put(values, entry.getKey(), entry.getValue());
       }
     }
 
@@ -268,10 +271,11 @@ public final class PointReader {
     private static boolean contradicts(Map<String, Object> values, Points.Row row) {
       return values.entrySet().stream()
           .anyMatch(
-              one ->
-                  one.getValue() instanceof Number
-                      && !one.getValue()
-                          .equals(row.values().getOrDefault(one.getKey(), one.getValue())));
+              entry ->
+                  entry.getValue() instanceof Number
+                      && !entry
+                          .getValue()
+                          .equals(row.values().getOrDefault(entry.getKey(), entry.getValue())));
     }
 
     private void collect(String name, @Nullable Object tree, Map<String, Object> values)
@@ -289,11 +293,11 @@ public final class PointReader {
       if (!computes || tree == null) {
         return;
       }
-      for (Map.Entry<String, Libraries.Expression> one : computed.entrySet()) {
-        String name = one.getKey();
+      for (Map.Entry<String, Libraries.Expression> entry : computed.entrySet()) {
+        String name = entry.getKey();
         Object result = null;
         try {
-          result = evaluate(one.getValue(), arrival, tree);
+          result = evaluate(entry.getValue(), arrival, tree);
         } catch (Unreadable e) {
           points.onLeftOut(e);
           computes &= !e.reason().equals("too-large");
@@ -362,8 +366,9 @@ public final class PointReader {
               (name, value) -> {
                 if (topic.tags().entrySet().stream()
                     .noneMatch(
-                        own ->
-                            own.getKey().equalsIgnoreCase(name) && own.getValue().equals(value))) {
+                        topicTag ->
+                            topicTag.getKey().equalsIgnoreCase(name)
+                                && topicTag.getValue().equals(value))) {
                   String free = name;
                   while (filter.givesTag(free)) {
                     free = "payload_" + free;

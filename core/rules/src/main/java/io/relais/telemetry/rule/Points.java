@@ -29,12 +29,12 @@ public final class Points {
     Point point() {
       var fields = new Field[values.size()];
       int at = 0;
-      for (Map.Entry<String, Object> one : values.entrySet()) {
+      for (Map.Entry<String, Object> entry : values.entrySet()) {
         fields[at++] =
-            switch (one.getValue()) {
-              case Double number -> Field.of(one.getKey(), number);
-              case Long integer -> Field.ofInteger(one.getKey(), integer);
-              case Object text -> Field.of(one.getKey(), text.toString());
+            switch (entry.getValue()) {
+              case Double number -> Field.of(entry.getKey(), number);
+              case Long integer -> Field.ofInteger(entry.getKey(), integer);
+              case Object text -> Field.of(entry.getKey(), text.toString());
             };
       }
       return new Point(timeNanos, tags, List.of(fields));
@@ -77,8 +77,8 @@ public final class Points {
     }
   }
 
-  void onLeftOut(@Nullable Unreadable why) {
-    problem = problem == null ? why : problem;
+  void onLeftOut(@Nullable Unreadable cause) {
+    problem = problem == null ? cause : problem;
   }
 
   public void put(Map<String, Object> values, String name, @Nullable Object value)

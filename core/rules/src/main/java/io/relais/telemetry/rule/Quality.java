@@ -29,7 +29,7 @@ public final class Quality {
   Quality(List<String> ignored) {
     badCodes =
         ignored.stream()
-            .map(one -> one.split("=", 2))
+            .map(entry -> entry.split("=", 2))
             .filter(parts -> parts.length == 2)
             .map(parts -> Map.entry(parts[0], parts[1]))
             .toList();
@@ -61,8 +61,8 @@ public final class Quality {
     return false;
   }
 
-  private static boolean saysBad(@Nullable Object said) {
-    return switch (said) {
+  private static boolean saysBad(@Nullable Object indicator) {
+    return switch (indicator) {
       case Boolean isGood -> !isGood;
       case String word -> word.equals("false") || word.regionMatches(true, 0, "bad", 0, 3);
       case Number code -> code.longValue() >= BAD_STATUS;

@@ -26,12 +26,14 @@ final class Readings {
 
   /// @param points hears of readings that are left out
   List<Reading> of(Decoded payload, Points points) throws Unreadable {
-    List<Reading> own = payload.readings();
-    if (own != null && rule.timeField() == null && layout.tags().isEmpty()) {
-      return own;
+    List<Reading> formatReadings = payload.readings();
+    if (formatReadings != null && rule.timeField() == null && layout.tags().isEmpty()) {
+      return formatReadings;
     }
-    if (own != null) {
-      return own.stream().map(one -> completed(one, alone(one.values()), payload.tree())).toList();
+    if (formatReadings != null) {
+      return formatReadings.stream()
+          .map(reading -> completed(reading, alone(reading.values()), payload.tree()))
+          .toList();
     }
     List<Reading> readings = new ArrayList<>(1);
     if (path != null
@@ -96,9 +98,9 @@ final class Readings {
     if (inside == null && path != null && leadsToReadings(path, tree)) {
       return path.elements(tree);
     }
-    boolean tellsApart =
+    boolean distinguishesElements =
         rule.timeField() != null || layout.nameField() != null || !layout.tags().isEmpty();
-    return tellsApart
+    return distinguishesElements
             && tree instanceof List<?> list
             && !list.isEmpty()
             && Trees.isContainer(list.getFirst())

@@ -31,20 +31,21 @@ final class SenMl {
     BigDecimal baseTime = BigDecimal.ZERO;
     BigDecimal baseValue = BigDecimal.ZERO;
     BigDecimal baseSum = BigDecimal.ZERO;
-    for (Object one : records) {
-      if (get(one, "bn") instanceof String base) {
+    for (Object record : records) {
+      if (get(record, "bn") instanceof String base) {
         tags = base.isEmpty() ? Map.of() : Map.of("bn", Texts.name(base));
       }
-      baseTime = requireNonNullElse(number(one, "bt"), baseTime);
-      baseValue = requireNonNullElse(number(one, "bv"), baseValue);
-      baseSum = requireNonNullElse(number(one, "bs"), baseSum);
+      baseTime = requireNonNullElse(number(record, "bt"), baseTime);
+      baseValue = requireNonNullElse(number(record, "bv"), baseValue);
+      baseSum = requireNonNullElse(number(record, "bs"), baseSum);
       String time =
-          time(baseTime.add(requireNonNullElse(number(one, "t"), BigDecimal.ZERO)), arrivalNanos);
-      String name = get(one, "n") instanceof String given ? given : "";
-      BigDecimal value = number(one, "v");
-      Object other = get(one, "vs") == null ? get(one, "vb") : get(one, "vs");
+          time(
+              baseTime.add(requireNonNullElse(number(record, "t"), BigDecimal.ZERO)), arrivalNanos);
+      String name = get(record, "n") instanceof String given ? given : "";
+      BigDecimal value = number(record, "v");
+      Object other = get(record, "vs") == null ? get(record, "vb") : get(record, "vs");
       readings.add(new Reading(time, tags, name, value == null ? other : baseValue.add(value)));
-      BigDecimal sum = number(one, "s");
+      BigDecimal sum = number(record, "s");
       if (sum != null) {
         readings.add(new Reading(time, tags, Trees.join(name, "sum"), baseSum.add(sum)));
       }
@@ -79,7 +80,7 @@ final class SenMl {
     return null;
   }
 
-  private static Unreadable invalid(String what) {
-    return new Unreadable(Reason.INVALID_PAYLOAD, "The payload is not SenML: " + what + ".");
+  private static Unreadable invalid(String problem) {
+    return new Unreadable(Reason.INVALID_PAYLOAD, "The payload is not SenML: " + problem + ".");
   }
 }

@@ -27,22 +27,22 @@ final class SparkplugPayloads {
     List<Reading> readings = new ArrayList<>();
     Unreadable problem = null;
     var budget = new Trees.Budget();
-    for (Birth.Value one : birth(arrival).values(payload)) {
+    for (Birth.Value metric : birth(arrival).values(payload)) {
       budget.count(0);
-      metrics.put(one.name(), one.value());
-      if (one.isKnown()) {
+      metrics.put(metric.name(), metric.value());
+      if (metric.isKnown()) {
         readings.add(
             new Reading(
-                one.millis() == 0 ? null : Long.toString(one.millis()),
+                metric.millis() == 0 ? null : Long.toString(metric.millis()),
                 Map.of(),
-                one.name(),
-                one.value()));
+                metric.name(),
+                metric.value()));
       } else if (problem == null) {
         problem =
             new Unreadable(
                 Reason.NO_BIRTH,
                 "No known birth message defines the metric \""
-                    + one.name()
+                    + metric.name()
                     + "\". Request a rebirth from the edge node, or reconnect it. If the limit-reached"
                     + " alarm reports sparkplug-births, increase the heap size first.");
       }

@@ -48,13 +48,13 @@ final class TextPayload {
     return (text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text).trim();
   }
 
-  private static Unreadable binary(int at, String what) {
+  private static Unreadable binary(int at, String problem) {
     return new Unreadable(
         Reason.BINARY,
         "The payload is not text: byte "
             + (at + 1)
             + " is "
-            + what
+            + problem
             + ". For CBOR, MessagePack or Protobuf, set the format of the rule.");
   }
 
@@ -117,8 +117,8 @@ final class TextPayload {
       throw new Unreadable(Reason.TOO_LARGE, "A line has more than 1,000 values.");
     }
     List<@Nullable Object> values = new ArrayList<>();
-    for (String one : cells) {
-      values.add(cell(one));
+    for (String cellText : cells) {
+      values.add(cell(cellText));
     }
     return values;
   }

@@ -34,7 +34,7 @@ public final class TimeSpellings {
               WEEKDAY + "(?<day>\\d\\d?)[ -](?<month>[A-Z]{3})[ -](?<year>\\d{4}) " + CLOCK,
               WEEKDAY + "(?<month>[A-Z]{3}) +(?<day>\\d\\d?),? (?<year>\\d{4}),? " + CLOCK,
               WEEKDAY + "(?<month>[A-Z]{3}) +(?<day>\\d\\d?) " + CLOCK + " (?<year>\\d{4})")
-          .map(one -> Pattern.compile(one + " ?(?<zone>.*)", Pattern.CASE_INSENSITIVE))
+          .map(regex -> Pattern.compile(regex + " ?(?<zone>.*)", Pattern.CASE_INSENSITIVE))
           .toList();
 
   /// Go, Java and JavaScript write the name of the zone after it.

@@ -15,7 +15,7 @@ class TemplateFuzzTest implements FuzzTarget {
   @Override
   public List<byte[]> seeds() throws IOException {
     return Stream.concat(
-            TemplateTest.lines().stream().map(one -> one.substring(0, one.lastIndexOf(" => "))),
+            TemplateTest.lines().stream().map(line -> line.substring(0, line.lastIndexOf(" => "))),
             Stream.of(
                 "{{<<4000*(>>}}",
                 "{{<<8000*->>1}}",
@@ -23,7 +23,7 @@ class TemplateFuzzTest implements FuzzTarget {
                 "{{<<2000*not >>1}}",
                 "<<1000*{%if 1%}>>",
                 "{{value|replace('a',value)}} => <<9000*a>>"))
-        .map(one -> one.getBytes(UTF_8))
+        .map(seed -> seed.getBytes(UTF_8))
         .toList();
   }
 

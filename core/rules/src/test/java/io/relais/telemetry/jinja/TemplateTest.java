@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TemplateTest {
   static List<String> lines() throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/templates.txt")).stream()
-        .filter(one -> !one.startsWith("#"))
+        .filter(line -> !line.startsWith("#"))
         .toList();
   }
 

@@ -116,8 +116,8 @@ class PayloadsFuzzTest implements FuzzTarget {
     return text.indexOf('\0') < 0 && text.equals(new String(text.getBytes(UTF_8), UTF_8));
   }
 
-  private static void require(boolean holds, Point point) {
-    if (!holds) {
+  private static void require(boolean condition, Point point) {
+    if (!condition) {
       throw new AssertionError("A sink cannot store " + point);
     }
   }

@@ -292,7 +292,7 @@ public final class DeliveryMachine {
 
   /// The [#problem], if it should have an alarm.
   public @Nullable String outage() {
-    String why = problem;
-    return clock.nanos() - outageNanos >= 0 ? why : null;
+    String currentProblem = problem;
+    return clock.nanos() - outageNanos >= 0 ? currentProblem : null;
   }
 }

@@ -109,12 +109,12 @@ public class ApiException extends RuntimeException {
     return of(503, "Unavailable", detail);
   }
 
-  public static ApiException silent(String node, IOException why) {
+  public static ApiException silent(String node, IOException cause) {
     return unavailable(
         "Node '%s' is not responding (%s); see 'relais ctl cluster status'"
             .formatted(
                 node,
-                Objects.requireNonNullElse(why.getMessage(), "it has closed the connection")));
+                Objects.requireNonNullElse(cause.getMessage(), "it has closed the connection")));
   }
 
   public static ApiException noQuorum(String detail) {

@@ -223,9 +223,9 @@ class DeliveryModelTest {
       };
     }
 
-    static void check(boolean holds, String otherwise) {
-      if (!holds) {
-        throw new AssertionError(otherwise);
+    static void check(boolean condition, String failureMessage) {
+      if (!condition) {
+        throw new AssertionError(failureMessage);
       }
     }
   }

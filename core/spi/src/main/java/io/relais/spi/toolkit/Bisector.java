@@ -179,7 +179,7 @@ public final class Bisector<T> {
     search = searches.computeIfAbsent(stream, unused -> new Search<>());
     hasBegun = false;
     isLoginChecked = false;
-    receipts.write(stream, nextOffset, items, some -> send(some, attempt), refused);
+    receipts.write(stream, nextOffset, items, pendingItems -> send(pendingItems, attempt), refused);
     searches.remove(stream);
     return search.rejected;
   }
@@ -195,9 +195,9 @@ public final class Bisector<T> {
       forgetRefusalsOf(items);
       sendInParts(items, attempt);
     }
-    Set<T> asked = search.refused.isEmpty() ? Set.of() : new HashSet<>(items);
+    Set<T> requestedItems = search.refused.isEmpty() ? Set.of() : new HashSet<>(items);
     search.refused.stream()
-        .filter(refusal -> asked.contains(refusal.item))
+        .filter(refusal -> requestedItems.contains(refusal.item))
         .forEach(refusal -> receipts.onRefused(refusal.item, refusal.reason));
   }
 
@@ -210,9 +210,9 @@ public final class Bisector<T> {
 
   /// Continues the search of a failed attempt. The retried batch may contain different items.
   private void resume(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
-    Set<T> wanted = new HashSet<>(items);
-    search.refused.removeIf(refusal -> !wanted.contains(refusal.item));
-    search.unsent.forEach(half -> half.retainAll(wanted));
+    Set<T> pendingItems = new HashSet<>(items);
+    search.refused.removeIf(refusal -> !pendingItems.contains(refusal.item));
+    search.unsent.forEach(half -> half.retainAll(pendingItems));
     search.unsent.removeIf(List::isEmpty);
     Set<T> known = new HashSet<>();
     search.refused.forEach(refusal -> known.add(refusal.item));

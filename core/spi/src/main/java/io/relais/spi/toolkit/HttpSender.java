@@ -87,8 +87,8 @@ public interface HttpSender extends AutoCloseable {
   /// Makes a string from the server safe to show or log. It removes the secrets of the most recent
   /// request, and shortens the string with [Toolkit#oneLine].
   ///
-  /// @param said A string from a response.
-  String quote(String said);
+  /// @param serverText A string from a response.
+  String quote(String serverText);
 
   /// Closes the sender's connections.
   @Override

@@ -39,6 +39,6 @@ public enum RecordFormat {
         batch.nextOffset(),
         Toolkit.get().records(batch, this),
         sender,
-        (record, why) -> rejections.refuse(record.origin(), why));
+        (record, reason) -> rejections.refuse(record.origin(), reason));
   }
 }

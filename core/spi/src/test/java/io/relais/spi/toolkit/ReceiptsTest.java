@@ -25,9 +25,9 @@ class ReceiptsTest {
     "the only refusal is withdrawn, -+++, abca, ''",
     "only the first refusal is withdrawn, --++-, abcab, b"
   })
-  void each_item_is_stored_or_refused(String what, String script, String sent, String bad)
+  void each_item_is_stored_or_refused(String description, String script, String sent, String bad)
       throws Exception {
-    assertThat(write(1, "abc", script)).as(what).isEqualTo(sent);
+    assertThat(write(1, "abc", script)).as(description).isEqualTo(sent);
     assertThat(String.join("", refused)).isEqualTo(bad);
   }
 
@@ -96,7 +96,7 @@ class ReceiptsTest {
         1,
         List.of("a"),
         _ -> receipts.onRefused("a", "no\r\n" + "x".repeat(999)),
-        (_, why) -> refused.add(why));
+        (_, reason) -> refused.add(reason));
 
     assertThat(refused).containsExactly("no " + "x".repeat(296) + "...");
   }
@@ -109,9 +109,9 @@ class ReceiptsTest {
   private String write(long stream, String items, String script) throws Exception {
     var sent = new StringBuilder();
     Receipts.Sender<String> server =
-        some -> {
-          assertThat(some).isNotEmpty();
-          for (String item : some) {
+        batch -> {
+          assertThat(batch).isNotEmpty();
+          for (String item : batch) {
             switch (script.charAt(sent.length())) {
               case '+' -> receipts.onStored(item);
               case '-' -> receipts.onRefused(item, "no");

@@ -47,12 +47,12 @@ public final class ByteWriter {
     return Arrays.copyOf(array, length);
   }
 
-  private void room(int more) {
-    if (array.length - length < more) {
+  private void room(int extraBytes) {
+    if (array.length - length < extraBytes) {
       // With a reserve, so that the few bytes after a large payload do not double the array.
-      int reserve = Math.min(more / 16, RESERVE_BYTES_MAX);
-      int doubled = more > HUGE_BYTES ? 0 : array.length * 2;
-      array = Arrays.copyOf(array, Math.max(doubled, length + more + reserve));
+      int reserve = Math.min(extraBytes / 16, RESERVE_BYTES_MAX);
+      int doubled = extraBytes > HUGE_BYTES ? 0 : array.length * 2;
+      array = Arrays.copyOf(array, Math.max(doubled, length + extraBytes + reserve));
     }
   }
 

@@ -94,9 +94,9 @@ public final class Writes {
   /// @param from the last returned value; 0: start with the first record
   /// @return where the next record will begin
   int forEach(int from, Visitor visitor) {
-    int behind = bytes.array().length - bytes.length(); // room
+    int unusedBytes = bytes.array().length - bytes.length(); // room
     var records = new ByteReader(bytes.array(), Math.max(from, FIRST_AT));
-    while (records.left() > behind) {
+    while (records.left() > unusedBytes) {
       int tag = records.u1();
       visitor.onRecord(records.sized(), tag == PUT ? records.sized() : null);
     }

@@ -49,8 +49,8 @@ final class CheckedTables {
   private static final class Wrong extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Wrong(String what) {
-      super(what);
+    Wrong(String message) {
+      super(message);
     }
   }
 
@@ -67,19 +67,19 @@ final class CheckedTables {
 
   /// Reads all records of a table.
   ///
-  /// @param what a record is called
-  void each(char table, String what, BiConsumer<byte[], byte[]> record) {
+  /// @param label a record is called
+  void each(char table, String label, BiConsumer<byte[], byte[]> record) {
     attempt(
-        "the table '%c' (%s)".formatted(table, what),
+        "the table '%c' (%s)".formatted(table, label),
         () -> {
           try (Cursor cursor = cursor(table)) {
             for (; cursor.isValid(); cursor.next()) {
               byte[] at = cursor.key();
               byte[] value = cursor.value();
               if (at.length > 1 || table == Keys.LIMITS) {
-                attempt(name(what, at), () -> record.accept(at, value));
+                attempt(name(label, at), () -> record.accept(at, value));
               } else {
-                found.damage(name(what, at), "the record has no key");
+                found.damage(name(label, at), "the record has no key");
               }
             }
           }
@@ -87,7 +87,7 @@ final class CheckedTables {
   }
 
   /// Names a record so that a reader can find it.
-  static String name(String what, byte[] at) {
+  static String name(String label, byte[] at) {
     return switch (at[0]) {
       case Keys.SESSION,
           Keys.WILL,
@@ -96,11 +96,11 @@ final class CheckedTables {
           Keys.USER,
           Keys.GROUP,
           Keys.EXCLUSIVE ->
-          "%s '%s'".formatted(what, text(at));
-      case Keys.RETAINED -> "%s of '%s'".formatted(what, RetainedMessages.topic(at));
-      case Keys.SUBSCRIPTION -> subscriptionName(what, at);
+          "%s '%s'".formatted(label, text(at));
+      case Keys.RETAINED -> "%s of '%s'".formatted(label, RetainedMessages.topic(at));
+      case Keys.SUBSCRIPTION -> subscriptionName(label, at);
       default -> {
-        var name = new StringBuilder(what);
+        var name = new StringBuilder(label);
         int i = 1;
         for (; at.length - i >= Long.BYTES; i += Long.BYTES) {
           name.append(i == 1 ? " " : ":").append(new ByteReader(at, i).u8());
@@ -113,13 +113,13 @@ final class CheckedTables {
     };
   }
 
-  private static String subscriptionName(String what, byte[] at) {
+  private static String subscriptionName(String label, byte[] at) {
     try {
       var parts = new ByteReader(at, 1);
       String clientId = parts.string();
-      return "%s '%s' of client '%s'".formatted(what, new String(parts.rest(), UTF_8), clientId);
+      return "%s '%s' of client '%s'".formatted(label, new String(parts.rest(), UTF_8), clientId);
     } catch (StoreException e) {
-      return what + " " + Arrays.toString(at);
+      return label + " " + Arrays.toString(at);
     }
   }
 
@@ -141,9 +141,9 @@ final class CheckedTables {
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
-  static void require(boolean right, String wrong, Object... values) {
-    if (!right) {
-      throw new Wrong(wrong.formatted(values));
+  static void require(boolean condition, String format, Object... values) {
+    if (!condition) {
+      throw new Wrong(format.formatted(values));
     }
   }
 
@@ -157,9 +157,9 @@ final class CheckedTables {
 
   /// Notes what is wrong, where the rest of the record can still be checked.
   @SuppressWarnings("AnnotateFormatMethod")
-  void expect(String where, boolean right, String wrong, Object... values) {
-    if (!right) {
-      found.damage(where, wrong.formatted(values));
+  void expect(String where, boolean condition, String format, Object... values) {
+    if (!condition) {
+      found.damage(where, format.formatted(values));
     }
   }
 

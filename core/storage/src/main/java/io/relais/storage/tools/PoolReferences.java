@@ -55,15 +55,15 @@ public final class PoolReferences {
         }
       }
       boolean isLast = size < window;
-      long most = isLast ? Long.MAX_VALUE : ids[size - 1];
-      int[] counts = count(ids, size, above, most, found);
+      long maxId = isLast ? Long.MAX_VALUE : ids[size - 1];
+      int[] counts = count(ids, size, above, maxId, found);
       for (int i = 0; i < size; i++) {
         found.message(ids[i], counts[i]);
       }
       if (isLast) {
         return;
       }
-      above = most;
+      above = maxId;
     }
   }
 
@@ -71,22 +71,22 @@ public final class PoolReferences {
     return Keys.number(new ByteWriter(16), Keys.POOLED, id).copy();
   }
 
-  /// Counts the references to messages from behind `above` up to `most`.
-  private int[] count(long[] ids, int size, long above, long most, Found found) {
+  /// Counts the references to messages from behind `above` up to `maxId`.
+  private int[] count(long[] ids, int size, long above, long maxId, Found found) {
     int[] counts = new int[size];
     try (Cursor entries = tables.cursor(Keys.first(Keys.ENTRY), Keys.behind(Keys.ENTRY))) {
       for (; entries.isValid(); entries.next()) {
         byte[] key = entries.key();
         if (queues.test(new ByteReader(key, 1).u8())) {
           long id = Records.readEntryHead(new ByteReader(entries.value())).pooledId();
-          count(ids, counts, id, id > above && id <= most, key, found);
+          count(ids, counts, id, id > above && id <= maxId, key, found);
         }
       }
     }
     try (Cursor retained = tables.cursor(Keys.first(Keys.RETAINED), Keys.behind(Keys.RETAINED))) {
       for (; retained.isValid(); retained.next()) {
         long id = Records.readRetainedHead(new ByteReader(retained.value())).pooledId();
-        count(ids, counts, id, id > above && id <= most, retained.key(), found);
+        count(ids, counts, id, id > above && id <= maxId, retained.key(), found);
       }
     }
     return counts;

@@ -91,11 +91,11 @@ final class RecordCheck {
     sums();
   }
 
-  private void numberOf(long number, String what) {
+  private void numberOf(long number, String label) {
     require(
         number > 0 && number <= meta.lastNumber(),
         "%s has the number %d, but the last number assigned is %d",
-        what,
+        label,
         number,
         meta.lastNumber());
   }
@@ -168,20 +168,20 @@ final class RecordCheck {
     queues.add(queue, place);
   }
 
-  private void isDue(StoredSession.At scheduled, Due what, String whose) {
+  private void isDue(StoredSession.At scheduled, Due event, String label) {
     if (!scheduled.isSet()) {
       return;
     }
     require(
-        isScheduled(what, scheduled.millis(), scheduled.number()),
+        isScheduled(event, scheduled.millis(), scheduled.number()),
         "%s is due at %d, but is not scheduled for that time",
-        whose,
+        label,
         scheduled.millis());
   }
 
-  private boolean isScheduled(Due what, long atMillis, long number) {
+  private boolean isScheduled(Due event, long atMillis, long number) {
     byte[] due = tables.get(Keys.pair(key, Keys.DUE, atMillis, number));
-    return due != null && Records.readDue(atMillis, number, new ByteReader(due)).equals(what);
+    return due != null && Records.readDue(atMillis, number, new ByteReader(due)).equals(event);
   }
 
   private void group(byte[] at, byte[] value) {
@@ -306,11 +306,11 @@ final class RecordCheck {
     if (counted != null) {
       var count = new ByteReader(counted);
       count.variable();
-      long says = count.variable();
+      long recordedBytes = count.variable();
       require(
-          says == message.bytes(),
+          recordedBytes == message.bytes(),
           "its reference count record says %d bytes, but the message has %d",
-          says,
+          recordedBytes,
           message.bytes());
     }
   }
@@ -413,11 +413,12 @@ final class RecordCheck {
           ofSession(clientId, epoch, millis, number);
       case Due.DelayedDue(long atMillis, long id) ->
           require(tables.get(Keys.number(key, Keys.DELAYED, id)) != null, "its message is missing");
-      case Due.RetainedExpired(String topic, long atMillis, long own) -> {
+      case Due.RetainedExpired(String topic, long atMillis, long expiryNumber) -> {
         byte[] retained = tables.get(Keys.retained(key, topic.getBytes(UTF_8)));
         require(
             retained != null
-                && Records.readRetainedHead(new ByteReader(retained)).expiryNumber() == own,
+                && Records.readRetainedHead(new ByteReader(retained)).expiryNumber()
+                    == expiryNumber,
             "the retained message of '%s' does not expect it",
             topic);
       }
@@ -445,13 +446,13 @@ final class RecordCheck {
     sum("delayed messages", meta.delayedMessages(), found.delayed);
   }
 
-  private void sum(String what, long counted, long there) {
+  private void sum(String label, long counted, long actual) {
     tables.expect(
         "the store metadata record",
-        counted == there,
+        counted == actual,
         "expected %d %s, found %d",
         counted,
-        what,
-        there);
+        label,
+        actual);
   }
 }

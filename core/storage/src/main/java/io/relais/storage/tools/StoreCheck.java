@@ -81,9 +81,9 @@ public final class StoreCheck {
     int delayed;
     int users;
 
-    void damage(String where, String what) {
+    void damage(String where, String problem) {
       if (damageCount++ < DAMAGES_MAX) {
-        damages.add(new Damage(where, what));
+        damages.add(new Damage(where, problem));
       }
     }
 

@@ -279,11 +279,11 @@ public final class StoreReader {
     }
 
     void read(long queue) {
-      Set<Long> releasedOnes = new HashSet<>();
+      Set<Long> releasedSequences = new HashSet<>();
       Map<Long, SubscriptionFilter> from = new HashMap<>();
       released.seek(Keys.number(key, Keys.RELEASED, queue).copy());
       for (; released.isValid() && queue(released) == queue; released.next()) {
-        releasedOnes.add(sequence(released));
+        releasedSequences.add(sequence(released));
       }
       Map<Long, Integer> otherIds = new HashMap<>();
       packetIds.seek(Keys.number(key, Keys.PACKET_ID, queue).copy());
@@ -306,7 +306,7 @@ public final class StoreReader {
                 head.qos(),
                 head.retain(),
                 head.ids(),
-                releasedOnes.contains(sequence),
+                releasedSequences.contains(sequence),
                 otherIds.getOrDefault(sequence, 0),
                 from.get(sequence),
                 head.pooledId(),

@@ -119,11 +119,11 @@ public final class StoreWriter {
 
   /// Puts [#value] at [#key].
   ///
-  /// @param what names the record in the message if it exists already
-  private void putOnce(ByteWriter at, String what) throws InvalidItemException {
+  /// @param label names the record in the message if it exists already
+  private void putOnce(ByteWriter at, String label) throws InvalidItemException {
     byte[] bytes = at.copy();
     if (pending.contains(ByteBuffer.wrap(bytes)) || tables.get(bytes) != null) {
-      throw new InvalidItemException(what + " appears more than once");
+      throw new InvalidItemException(label + " appears more than once");
     }
     pending.add(ByteBuffer.wrap(bytes));
     writes.put(at, value);
@@ -147,11 +147,11 @@ public final class StoreWriter {
     return known;
   }
 
-  private long number(long number, String what) throws InvalidItemException {
+  private long number(long number, String label) throws InvalidItemException {
     if (number < 1 || number > header().lastNumber()) {
       throw new InvalidItemException(
           "the number of %s is %d, but must be from 1 to the header's lastNumber, %d"
-              .formatted(what, number, header().lastNumber()));
+              .formatted(label, number, header().lastNumber()));
     }
     return number;
   }
@@ -227,8 +227,8 @@ public final class StoreWriter {
             scheduled.atMillis(), number(scheduled.number(), "a scheduled session event"));
   }
 
-  private void due(StoredSession.At at, Due what) throws InvalidItemException {
-    Records.writeDue(value.clear(), what);
+  private void due(StoredSession.At at, Due event) throws InvalidItemException {
+    Records.writeDue(value.clear(), event);
     putOnce(
         Keys.pair(key, Keys.DUE, at.millis(), at.number()),
         "the event scheduled at %d with number %d".formatted(at.millis(), at.number()));
@@ -383,12 +383,14 @@ public final class StoreWriter {
     if (s.nodes().isEmpty()
         || (Topics.problemWithFilter(s.filter()) != null
             && (s.filter().isEmpty()
-                || s.filter().lines().anyMatch(one -> Topics.problemWithFilter(one) != null)))) {
+                || s.filter()
+                    .lines()
+                    .anyMatch(filter -> Topics.problemWithFilter(filter) != null)))) {
       throw new InvalidItemException(
           "stream '" + s.name() + "' needs a valid filter and at least one node");
     }
-    Map<String, List<String>> wanted = new TreeMap<>();
-    s.nodes().forEach(node -> wanted.put(node, List.of(Streams.REPLAY)));
+    Map<String, List<String>> followersByNode = new TreeMap<>();
+    s.nodes().forEach(node -> followersByNode.put(node, List.of(Streams.REPLAY)));
     var start = new StreamState.Position(s.first(), s.first(), 0, 0, 0, 0);
     stream =
         new StreamState(
@@ -399,7 +401,7 @@ public final class StoreWriter {
             s.first(),
             0,
             0,
-            wanted,
+            followersByNode,
             Map.of(Streams.REPLAY, start));
     stream.write(value.clear());
     putOnce(Keys.number(key, Keys.STREAM, s.id()), "stream " + s.id());

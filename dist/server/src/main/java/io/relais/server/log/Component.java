@@ -36,8 +36,8 @@ enum Component {
 
   static String of(String logger) {
     return Stream.of(values())
-        .filter(one -> one.loggers().anyMatch(name -> logger.startsWith(name + ".")))
-        .map(one -> one.name().toLowerCase(Locale.ROOT))
+        .filter(component -> component.loggers().anyMatch(name -> logger.startsWith(name + ".")))
+        .map(component -> component.name().toLowerCase(Locale.ROOT))
         .findFirst()
         .orElse("node");
   }

@@ -24,8 +24,8 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
 
   private volatile LogFormat format = LogFormat.TEXT;
 
-  void setFormat(LogFormat wanted) {
-    format = wanted;
+  void setFormat(LogFormat newFormat) {
+    format = newFormat;
   }
 
   @Override

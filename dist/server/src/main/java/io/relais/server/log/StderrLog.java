@@ -67,22 +67,26 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
   }
 
   /// Sets the format and the levels.
-  public static void follow(LogConfiguration wanted) {
-    LINE.setFormat(wanted.format());
+  public static void follow(LogConfiguration configuration) {
+    LINE.setFormat(configuration.format());
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context
           .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
-          .setLevel(Level.valueOf(wanted.level().name()));
+          .setLevel(Level.valueOf(configuration.level().name()));
       if (!hasOwnFile()) {
         setClientLevel(
-            context, wanted.levels().connectors() == LogLevel.DEBUG ? Level.INFO : Level.OFF);
+            context,
+            configuration.levels().connectors() == LogLevel.DEBUG ? Level.INFO : Level.OFF);
       }
-      for (Component one : Component.values()) {
-        if (hasOwnFile() && one.level(wanted.levels()) == null) {
+      for (Component component : Component.values()) {
+        if (hasOwnFile() && component.level(configuration.levels()) == null) {
           continue; // the levels of that file stay
         }
-        LogLevel level = Objects.requireNonNullElse(one.level(wanted.levels()), wanted.level());
-        one.loggers()
+        LogLevel level =
+            Objects.requireNonNullElse(
+                component.level(configuration.levels()), configuration.level());
+        component
+            .loggers()
             .forEach(name -> context.getLogger(name).setLevel(Level.valueOf(level.name())));
       }
     }

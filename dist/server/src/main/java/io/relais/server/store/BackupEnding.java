@@ -20,8 +20,8 @@ public final class BackupEnding extends OutputStream {
   }
 
   @Override
-  public void write(int one) throws IOException {
-    write(new byte[] {(byte) one}, 0, 1);
+  public void write(int value) throws IOException {
+    write(new byte[] {(byte) value}, 0, 1);
   }
 
   @Override
@@ -43,11 +43,11 @@ public final class BackupEnding extends OutputStream {
     return new InputStream() {
       @Override
       public int read() throws IOException {
-        int one = from.read();
-        if (one >= 0) {
-          write(one);
+        int value = from.read();
+        if (value >= 0) {
+          write(value);
         }
-        return one;
+        return value;
       }
 
       @Override

@@ -50,7 +50,9 @@ public final class ClusterRecovery {
     Roster members = result.target().members();
     return new Recovered(
         node,
-        members == null ? null : members.names().stream().filter(one -> !one.equals(node)).toList(),
+        members == null
+            ? null
+            : members.names().stream().filter(member -> !member.equals(node)).toList(),
         result.lastEntry(),
         result.notes(),
         result.kept(),

@@ -31,12 +31,12 @@ final class Fields {
     return field == null || field.isNull() ? null : field;
   }
 
-  private InvalidItemException wrong(String name, String right) {
+  private InvalidItemException wrong(String name, String expected) {
     JsonNode field = object.get(name);
     return new InvalidItemException(
         field == null
-            ? "%s%s is missing; it must be %s".formatted(path, name, right)
-            : "%s%s is invalid; it must be %s".formatted(path, name, right));
+            ? "%s%s is missing; it must be %s".formatted(path, name, expected)
+            : "%s%s is invalid; it must be %s".formatted(path, name, expected));
   }
 
   boolean has(String name) {
@@ -71,13 +71,13 @@ final class Fields {
     return field != null && field.booleanValue();
   }
 
-  long number(String name, long least) throws InvalidItemException {
+  long number(String name, long min) throws InvalidItemException {
     JsonNode field = get(name);
     if (field == null
         || !field.isIntegralNumber()
         || !field.canConvertToLong()
-        || field.longValue() < least) {
-      throw wrong(name, "a whole number of at least " + least);
+        || field.longValue() < min) {
+      throw wrong(name, "a whole number of at least " + min);
     }
     return field.longValue();
   }
@@ -86,32 +86,32 @@ final class Fields {
     return has(name) ? number(name, 0) : otherwise;
   }
 
-  int small(String name, int least, int most) throws InvalidItemException {
+  int small(String name, int min, int max) throws InvalidItemException {
     JsonNode field = get(name);
-    if (field == null || !isWithin(field, least, most)) {
-      throw wrong(name, "a whole number from %d to %d".formatted(least, most));
+    if (field == null || !isWithin(field, min, max)) {
+      throw wrong(name, "a whole number from %d to %d".formatted(min, max));
     }
     return field.intValue();
   }
 
-  private static boolean isWithin(JsonNode field, int least, int most) {
+  private static boolean isWithin(JsonNode field, int min, int max) {
     return field.isIntegralNumber()
         && field.canConvertToInt()
-        && field.intValue() >= least
-        && field.intValue() <= most;
+        && field.intValue() >= min
+        && field.intValue() <= max;
   }
 
   /// @return 0 where it is missing
-  int smallOr(String name, int most) throws InvalidItemException {
-    return has(name) ? small(name, 0, most) : 0;
+  int smallOr(String name, int max) throws InvalidItemException {
+    return has(name) ? small(name, 0, max) : 0;
   }
 
   /// @return empty where it is missing
-  List<Integer> smalls(String name, int most) throws InvalidItemException {
+  List<Integer> smalls(String name, int max) throws InvalidItemException {
     List<Integer> numbers = new ArrayList<>();
     for (JsonNode element : elements(name)) {
-      if (!isWithin(element, 1, most)) {
-        throw wrong(name, "a list of whole numbers from 1 to " + most);
+      if (!isWithin(element, 1, max)) {
+        throw wrong(name, "a list of whole numbers from 1 to " + max);
       }
       numbers.add(element.intValue());
     }
@@ -120,14 +120,14 @@ final class Fields {
 
   /// @return empty where it is missing
   List<String> texts(String name) throws InvalidItemException {
-    List<String> texts = new ArrayList<>();
+    List<String> strings = new ArrayList<>();
     for (JsonNode element : elements(name)) {
       if (!element.isString()) {
         throw wrong(name, "a list of strings");
       }
-      texts.add(element.stringValue());
+      strings.add(element.stringValue());
     }
-    return texts;
+    return strings;
   }
 
   private List<JsonNode> elements(String name) throws InvalidItemException {

@@ -177,16 +177,16 @@ public final class ItemLine {
     scheduled(to, "endAt", s.endAt());
     ArrayNode subscriptions = to.putArray("subscriptions");
     for (StoredItem.Subscription subscription : s.subscriptions()) {
-      StoredSubscription one = subscription.options();
+      StoredSubscription options = subscription.options();
       ObjectNode written =
           subscriptions
               .addObject()
-              .put("filter", one.filter().text())
-              .put("qos", one.qos())
-              .put("noLocal", one.noLocal())
-              .put("retainAsPublished", one.retainAsPublished())
-              .put("retainHandling", one.retainHandling())
-              .put("id", one.id());
+              .put("filter", options.filter().text())
+              .put("qos", options.qos())
+              .put("noLocal", options.noLocal())
+              .put("retainAsPublished", options.retainAsPublished())
+              .put("retainHandling", options.retainHandling())
+              .put("id", options.id());
       if (subscription.owedAfter() != null) {
         written.put("owedAfter", subscription.owedAfter());
       }
@@ -325,9 +325,10 @@ public final class ItemLine {
               .formatted(username));
     }
     List<String> groups = from.texts("groups");
-    String wrong = Groups.problem(groups);
-    if (wrong != null) {
-      throw new InvalidItemException("the groups list of '%s' %s".formatted(username, wrong));
+    String groupsProblem = Groups.problem(groups);
+    if (groupsProblem != null) {
+      throw new InvalidItemException(
+          "the groups list of '%s' %s".formatted(username, groupsProblem));
     }
     return new StoredItem.User(username, hash, groups);
   }
@@ -369,18 +370,18 @@ public final class ItemLine {
       will.end();
     }
     List<StoredItem.Subscription> subscriptions = new ArrayList<>();
-    for (Fields one : from.objects("subscriptions")) {
+    for (Fields subscription : from.objects("subscriptions")) {
       subscriptions.add(
           new StoredItem.Subscription(
               new StoredSubscription(
-                  filter(one),
-                  one.small("qos", 0, 2),
-                  one.is("noLocal"),
-                  one.is("retainAsPublished"),
-                  one.smallOr("retainHandling", 2),
-                  one.smallOr("id", 268_435_455)),
-              one.textOrNull("owedAfter")));
-      one.end();
+                  filter(subscription),
+                  subscription.small("qos", 0, 2),
+                  subscription.is("noLocal"),
+                  subscription.is("retainAsPublished"),
+                  subscription.smallOr("retainHandling", 2),
+                  subscription.smallOr("id", 268_435_455)),
+              subscription.textOrNull("owedAfter")));
+      subscription.end();
     }
     return new StoredItem.Session(
         from.text("clientId"),

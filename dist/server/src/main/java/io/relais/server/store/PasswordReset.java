@@ -36,9 +36,9 @@ public final class PasswordReset {
     }
     Path refusal = request.resolveSibling(PasswordResets.REFUSAL_FILE);
     if (Files.isRegularFile(refusal, LinkOption.NOFOLLOW_LINKS)) {
-      String why = Files.readString(refusal);
+      String reason = Files.readString(refusal);
       Files.delete(refusal);
-      throw new IOException(why);
+      throw new IOException(reason);
     }
     return true;
   }

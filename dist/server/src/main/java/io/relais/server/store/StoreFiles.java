@@ -88,9 +88,10 @@ public final class StoreFiles {
       StoreCheck.Report report = StoreCheck.check(held);
       List<Damage> damages = new ArrayList<>();
       HistoryCheck history = checkHistory(path, damages);
-      int ofHistory = damages.size();
-      report.damages().forEach(one -> damages.add(new Damage(one.where(), one.what())));
-      return new Checked(contents(report), history, damages, ofHistory + report.damageCount());
+      int historyDamageCount = damages.size();
+      report.damages().forEach(damage -> damages.add(new Damage(damage.where(), damage.what())));
+      return new Checked(
+          contents(report), history, damages, historyDamageCount + report.damageCount());
     }
   }
 
@@ -283,8 +284,8 @@ public final class StoreFiles {
     }
   }
 
-  private static IOException nothing(String where, String why) {
-    return new IOException("%s: %s; nothing was imported".formatted(where, why));
+  private static IOException nothing(String where, String reason) {
+    return new IOException("%s: %s; nothing was imported".formatted(where, reason));
   }
 
   /// Whether secrets in the store are encrypted with a key that the directory does not contain.

@@ -818,7 +818,7 @@ class ConfigurationLoaderTest {
               http: {url: "https://ann:secret@example.com/"}
             """
                 .replace("SECRET", secret.toString()));
-    Path right =
+    Path valid =
         file(
             """
             authentication:
@@ -829,17 +829,22 @@ class ConfigurationLoaderTest {
 
     assertThat(problems(none))
         .hasSize(2)
-        .anyMatch(it -> it.contains("authentication.jwt.public-key is missing; set public-key"))
-        .anyMatch(it -> it.contains("authentication.http.url uses http to another machine"));
+        .anyMatch(
+            problem -> problem.contains("authentication.jwt.public-key is missing; set public-key"))
+        .anyMatch(
+            problem -> problem.contains("authentication.http.url uses http to another machine"));
     assertThat(problems(both))
         .hasSize(4)
         .anyMatch(
-            it -> it.contains("authentication.jwt.public-key is set together with another key"))
-        .anyMatch(it -> it.contains("authentication.jwt.jwks is not a URL like https://"))
-        .anyMatch(it -> it.contains("authentication.jwt.jwks-refresh is 1s"))
-        .anyMatch(it -> it.contains("authentication.http.url contains a user name or password"));
+            problem ->
+                problem.contains("authentication.jwt.public-key is set together with another key"))
+        .anyMatch(problem -> problem.contains("authentication.jwt.jwks is not a URL like https://"))
+        .anyMatch(problem -> problem.contains("authentication.jwt.jwks-refresh is 1s"))
+        .anyMatch(
+            problem ->
+                problem.contains("authentication.http.url contains a user name or password"));
     JwtConfiguration jwt =
-        Objects.requireNonNull(load(right).configuration().authentication().jwt());
+        Objects.requireNonNull(load(valid).configuration().authentication().jwt());
     assertThat(jwt)
         .isEqualTo(
             new JwtConfiguration(
@@ -861,10 +866,10 @@ class ConfigurationLoaderTest {
   @Test
   void a_rule_about_connecting_names_client_ids_and_no_topics() {
     String rule = "authorization.rules.0.";
-    List<String> right =
+    List<String> valid =
         List.of(rule + "effect=allow", rule + "action=connect", rule + "client-id=%u:*");
 
-    assertThat(ConfigurationLoader.load(setting(right)).configuration().authorization().rules())
+    assertThat(ConfigurationLoader.load(setting(valid)).configuration().authorization().rules())
         .hasSize(1);
     assertThat(
             problems(
@@ -875,11 +880,11 @@ class ConfigurationLoaderTest {
                         rule + "filter=#",
                         rule + "client-id=*:%u",
                         rule + "retain=only"))))
-        .anyMatch(one -> one.contains("filter is '#': cannot be used in a connect rule"))
-        .anyMatch(one -> one.contains("client-id is '*:%u': '*' can only be at the end"))
-        .anyMatch(one -> one.contains("retain applies to messages"));
+        .anyMatch(problem -> problem.contains("filter is '#': cannot be used in a connect rule"))
+        .anyMatch(problem -> problem.contains("client-id is '*:%u': '*' can only be at the end"))
+        .anyMatch(problem -> problem.contains("retain applies to messages"));
     assertThat(problems(setting(List.of(rule + "effect=allow"))))
-        .anyMatch(one -> one.contains("filter is missing"));
+        .anyMatch(problem -> problem.contains("filter is missing"));
   }
 
   @Test
@@ -918,13 +923,14 @@ class ConfigurationLoaderTest {
                     "alarms.stall=2m")));
 
     assertThat(problems)
-        .anyMatch(one -> one.contains("metrics.otlp.url is not a URL like https://"))
-        .anyMatch(one -> one.contains("metrics.otlp.headers.0 is not a header"))
+        .anyMatch(problem -> problem.contains("metrics.otlp.url is not a URL like https://"))
+        .anyMatch(problem -> problem.contains("metrics.otlp.headers.0 is not a header"))
         .anyMatch(
-            one -> one.contains("metrics.slow-subscribers.window is 1s; it must be 10s to 1h"))
-        .anyMatch(one -> one.contains("alarms.heap-percent is 101; it must be 0 to 100"))
-        .anyMatch(one -> one.contains("alarms.stall is 2m; it must be 0s to 1m"))
-        .noneMatch(one -> one.contains("a secret"));
+            problem ->
+                problem.contains("metrics.slow-subscribers.window is 1s; it must be 10s to 1h"))
+        .anyMatch(problem -> problem.contains("alarms.heap-percent is 101; it must be 0 to 100"))
+        .anyMatch(problem -> problem.contains("alarms.stall is 2m; it must be 0s to 1m"))
+        .noneMatch(problem -> problem.contains("a secret"));
   }
 
   private List<String> problems(Path file) {
@@ -980,9 +986,9 @@ class ConfigurationLoaderTest {
                 Duration.ofSeconds(3),
                 null,
                 false));
-    assertThat(loaded.settings().stream().map(one -> one.value() + one.written()))
+    assertThat(loaded.settings().stream().map(setting -> setting.value() + setting.written()))
         .noneMatch(text -> text.contains("secret"));
-    Path wrong =
+    Path invalid =
         file(
             """
             mqtt: {events: false}
@@ -991,7 +997,7 @@ class ConfigurationLoaderTest {
               - {name: "b b", url: "https://x", events: [client.gone], topics: [a]}
               - {name: b, url: "https://x", events: [message.published]}
             """);
-    assertThat(String.join("\n", problems(wrong)))
+    assertThat(String.join("\n", problems(invalid)))
         .contains("webhooks.0.url uses http to another machine")
         .contains("webhooks.1.name is 'b b'")
         .contains("webhooks.1.events contains 'client.gone'")
@@ -1007,9 +1013,9 @@ class ConfigurationLoaderTest {
     assertThat(String.join("\n", problems(together)))
         .contains("webhooks.0.events needs events that are turned off")
         .contains("webhooks.1.name is 'b', but another webhook has this name");
-    var ofEnvironment = Map.of("RELAIS_WEBHOOKS_0_HEADERS_0_VALUE", "another");
+    var environment = Map.of("RELAIS_WEBHOOKS_0_HEADERS_0_VALUE", "another");
     assertThat(
-            ConfigurationLoader.load(new Sources(file, ofEnvironment, List.of(), List.of()))
+            ConfigurationLoader.load(new Sources(file, environment, List.of(), List.of()))
                 .configuration()
                 .webhooks()
                 .getFirst()

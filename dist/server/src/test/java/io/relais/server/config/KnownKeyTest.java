@@ -55,8 +55,8 @@ class KnownKeyTest {
         "acme.dns-hook | can only be set in the file",
         "admin.oidc.issuer | can only be set in the file",
       })
-  void what_the_api_cannot_set_is_said_with_its_reason(String key, String why) {
-    assertThat(SCHEMA.problemWithSetting(key)).startsWith(why);
+  void what_the_api_cannot_set_is_said_with_its_reason(String key, String reason) {
+    assertThat(SCHEMA.problemWithSetting(key)).startsWith(reason);
   }
 
   @Test

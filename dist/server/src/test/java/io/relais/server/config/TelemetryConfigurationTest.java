@@ -169,20 +169,20 @@ class TelemetryConfigurationTest {
   @Test
   void the_constructor_without_payloads_takes_those_of_the_class_path() {
     List<String> set = List.of("telemetry.rules.a.filter=a", "telemetry.rules.a.format=cbor");
-    TelemetryConfiguration given =
+    TelemetryConfiguration loaded =
         ConfigurationLoader.load(new ConfigurationLoader.Sources(null, Map.of(), List.of(), set))
             .configuration()
             .telemetry();
 
     var copy =
         new TelemetryConfiguration(
-            given.history(),
-            given.backlogBytes(),
-            given.backlogAge(),
-            given.sinks(),
-            given.sources(),
-            given.rules());
+            loaded.history(),
+            loaded.backlogBytes(),
+            loaded.backlogAge(),
+            loaded.sinks(),
+            loaded.sources(),
+            loaded.rules());
 
-    assertThat(copy).isEqualTo(given);
+    assertThat(copy).isEqualTo(loaded);
   }
 }

@@ -95,7 +95,7 @@ class ExportFuzzTest implements FuzzTarget {
           .matcher(line)
           .results()
           .forEach(
-              one -> PacketDecoder.trustedProperties(Base64.getDecoder().decode(one.group(1))));
+              match -> PacketDecoder.trustedProperties(Base64.getDecoder().decode(match.group(1))));
     }
     List<String> again = exported(export);
     if (!again.equals(export)) {

@@ -109,18 +109,18 @@ final class AcmeCertificate implements Worker.Task {
     if (current() == null) {
       documents.secrets.prepare(); // another node may have the key that decrypts it
     }
-    Attempts.Attempt own =
+    Attempts.Attempt attempt =
         isDue() || wantsAdvice()
             ? attempts.begin(STEP_MAX.plus(settings.dnsWait()), documents.requests.get(id))
             : null;
     // Another node may just have finished, so this looks again.
-    if (own != null && isDue()) {
-      renew(own);
-    } else if (own != null) {
+    if (attempt != null && isDue()) {
+      renew(attempt);
+    } else if (attempt != null) {
       if (wantsAdvice()) {
         askForAdvice(requireNonNull(current()));
       }
-      attempts.succeeded(own);
+      attempts.succeeded(attempt);
     }
     if (current() != null) {
       documents.dropUnused(otherNodes.get());
@@ -132,11 +132,11 @@ final class AcmeCertificate implements Worker.Task {
     return stored == null || SecretFields.isMissing(stored.pem()) ? null : stored;
   }
 
-  private Renewal renewal(Issued of) {
+  private Renewal renewal(Issued issued) {
     Renewal stored = documents.renewals.get(id);
-    return stored != null && stored.fingerprint().equals(of.fingerprint())
+    return stored != null && stored.fingerprint().equals(issued.fingerprint())
         ? stored
-        : Renewal.of(of);
+        : Renewal.of(issued);
   }
 
   private boolean isDue() {
@@ -173,25 +173,25 @@ final class AcmeCertificate implements Worker.Task {
     return e instanceof Issuer.Failure failure ? failure.pause : Duration.ZERO;
   }
 
-  private void renew(Attempts.Attempt own) throws InterruptedException {
+  private void renew(Attempts.Attempt attempt) throws InterruptedException {
     Issued current = current();
     try {
       switch (ordering.advance(current)) {
-        case Ordering.Waiting(Duration pause) -> attempts.paused(own, pause);
+        case Ordering.Waiting(Duration pause) -> attempts.paused(attempt, pause);
         case Ordering.Signed(Issued issued, Instant orderedAt) -> {
           keep(issued, orderedAt, current);
-          attempts.succeeded(own);
+          attempts.succeeded(attempt);
         }
       }
     } catch (IOException | GeneralSecurityException | ApiException e) {
-      String why =
+      String reason =
           Texts.cut(
               (e instanceof ApiException ? "the store reports: " : "") + e.getMessage(),
               PROBLEM_CHARS_MAX);
-      LOG.warn("Cannot get a certificate for {}: {}", domains, why);
+      LOG.warn("Cannot get a certificate for {}: {}", domains, reason);
       attempts.failed(
-          own,
-          why,
+          attempt,
+          reason,
           pauseAskedBy(e),
           current == null ? Duration.ofDays(1) : current.life().dividedBy(20));
     }
@@ -252,22 +252,22 @@ final class AcmeCertificate implements Worker.Task {
 
   /// Why there is no new certificate; null: all is well.
   @Nullable String problem() {
-    String why = problemHere;
-    if (why == null && isDue()) {
-      why = Optional.ofNullable(attempts.problem()).orElse(slowOrder());
+    String reason = problemHere;
+    if (reason == null && isDue()) {
+      reason = Optional.ofNullable(attempts.problem()).orElse(slowOrder());
     }
     Issued current = current();
-    if (why == null) {
+    if (reason == null) {
       return current == null ? null : clockProblem(current);
     }
     return current == null
-        ? "no certificate for %s: %s".formatted(domains, why)
+        ? "no certificate for %s: %s".formatted(domains, reason)
         : "the certificate for %s %s at %s, and there is no new one: %s"
             .formatted(
                 domains,
                 current.expiresAt().isAfter(clock.instant()) ? "expires" : "expired",
                 current.expiresAt(),
-                why);
+                reason);
   }
 
   private @Nullable String slowOrder() {

@@ -37,7 +37,9 @@ final class AcmeDocuments {
         secrets.collection(
             "acme-certificates",
             Issued.class,
-            (one, each) -> new Issued(each.of(null, one.pem()), one.validFrom(), one.expiresAt()));
+            (issued, replacement) ->
+                new Issued(
+                    replacement.of(null, issued.pem()), issued.validFrom(), issued.expiresAt()));
     accounts = secrets.collection("acme-accounts", Keys.Stored.class, Keys.Stored::replace);
     orders = secrets.collection("acme-orders", Ordering.Order.class, Ordering.Order::replace);
     renewals = new DocumentCollection<>(store, "acme-renewals", Renewal.class);
@@ -67,8 +69,9 @@ final class AcmeDocuments {
         uses.ids().stream()
             .filter(node -> !node.equals(store.node()) && !otherNodes.contains(node))
             .toList());
-    for (DocumentCollection<?> each : List.of(certificates, orders, renewals, requests)) {
-      each.dropAll(each.ids().stream().filter(id -> !uses.all().containsValue(id)).toList());
+    for (DocumentCollection<?> collection : List.of(certificates, orders, renewals, requests)) {
+      collection.dropAll(
+          collection.ids().stream().filter(id -> !uses.all().containsValue(id)).toList());
     }
   }
 }

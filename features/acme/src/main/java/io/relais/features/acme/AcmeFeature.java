@@ -50,8 +50,8 @@ public final class AcmeFeature implements Feature, EntryTester {
 
     @Override
     public Map<String, FileCheck.Reading> files(Configuration configuration) {
-      AcmeConfiguration keys = configuration.acme();
-      return keys == null ? Map.of() : Map.of("acme.ca", () -> tls(keys));
+      AcmeConfiguration settings = configuration.acme();
+      return settings == null ? Map.of() : Map.of("acme.ca", () -> tls(settings));
     }
   }
 
@@ -61,25 +61,26 @@ public final class AcmeFeature implements Feature, EntryTester {
 
   private AcmeFeature(FeatureContext context) throws IOException {
     this.context = context;
-    AcmeConfiguration keys = context.configuration().acme();
+    AcmeConfiguration settings = context.configuration().acme();
     // Also without the section, so that the keys of an earlier one get encrypted.
     var documents = new AcmeDocuments(context.documents(), context.secrets());
-    certificate = keys == null ? null : open(keys, documents);
+    certificate = settings == null ? null : open(settings, documents);
     context.routes(this::addRoutes);
     context.alarms(List.of(FAILING), this::troubles);
   }
 
-  private AcmeCertificate open(AcmeConfiguration keys, AcmeDocuments documents) throws IOException {
+  private AcmeCertificate open(AcmeConfiguration settings, AcmeDocuments documents)
+      throws IOException {
     ApiParts api = context.api();
     var http = new HttpSolver(context.documents(), api.catchUp()::awaitOthers);
-    Path hook = keys.dnsHook();
-    Solver solver = hook == null ? http : new DnsSolver(hook, keys.dnsWait());
+    Path hook = settings.dnsHook();
+    Solver solver = hook == null ? http : new DnsSolver(hook, settings.dnsWait());
     var opened =
         new AcmeCertificate(
             documents,
-            keys,
+            settings,
             context.configuration().data(),
-            new Authority(keys, tls(keys), solver),
+            new Authority(settings, tls(settings), solver),
             solver,
             api.questions()::others,
             context.clock());
@@ -90,7 +91,7 @@ public final class AcmeFeature implements Feature, EntryTester {
     closers.add(() -> renewal.closeAndWait(CLOSE_MAX));
     context.on(Stage.OPENING, renewal::start);
     if (hook == null) {
-      WebServer challenges = listen(keys.bind(), api.refusals());
+      WebServer challenges = listen(settings.bind(), api.refusals());
       var timer = Executors.newSingleThreadScheduledExecutor(Threads.light().factory());
       challenges.start(http, timer);
       closers.add(challenges::close);
@@ -99,8 +100,8 @@ public final class AcmeFeature implements Feature, EntryTester {
     return opened;
   }
 
-  private static SSLContext tls(AcmeConfiguration keys) throws IOException {
-    return new ClientTls(keys.ca(), null, null).context();
+  private static SSLContext tls(AcmeConfiguration settings) throws IOException {
+    return new ClientTls(settings.ca(), null, null).context();
   }
 
   private static WebServer listen(HostPort at, Refusals refusals) throws IOException {

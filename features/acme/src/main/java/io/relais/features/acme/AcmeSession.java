@@ -72,18 +72,21 @@ final class AcmeSession extends GenericAcmeProvider implements AutoCloseable {
 
   /// Whether the answer says that the request is wrong, and not that it comes at a bad time.
   boolean isRefused() {
-    HttpResponse<?> answer = last;
-    return answer != null && List.of(400, 401, 403, 404, 409, 410).contains(answer.statusCode());
+    HttpResponse<?> response = last;
+    return response != null
+        && List.of(400, 401, 403, 404, 409, 410).contains(response.statusCode());
   }
 
   Duration pause() {
-    HttpResponse<?> answer = last;
-    return answer == null ? Duration.ZERO : WebService.retryAfter(answer.headers());
+    HttpResponse<?> response = last;
+    return response == null ? Duration.ZERO : WebService.retryAfter(response.headers());
   }
 
   @Nullable Instant date() {
-    HttpResponse<?> answer = last;
-    return answer == null ? null : WebService.date(answer.headers().firstValue("Date").orElse(""));
+    HttpResponse<?> response = last;
+    return response == null
+        ? null
+        : WebService.date(response.headers().firstValue("Date").orElse(""));
   }
 
   @Override

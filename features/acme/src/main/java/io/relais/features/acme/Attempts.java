@@ -97,46 +97,52 @@ final class Attempts {
     if (mustWait() || (now.isBefore(last.nextAt) && !hasRestarted && !isRequested)) {
       return null;
     }
-    var own = new Attempt(last.number + 1, node, now.plus(timeout), last.failures, problem());
+    var attempt = new Attempt(last.number + 1, node, now.plus(timeout), last.failures, problem());
     // A node that was far behind may create a number that was dropped already.
-    if (!stored.create(id(own.number), own) || last().number != own.number) {
+    if (!stored.create(id(attempt.number), attempt) || last().number != attempt.number) {
       return null;
     }
-    stored.dropAll(List.copyOf(stored.ids().subSet(prefix, id(own.number))));
-    return own;
+    stored.dropAll(List.copyOf(stored.ids().subSet(prefix, id(attempt.number))));
+    return attempt;
   }
 
-  void succeeded(Attempt own) {
-    stored.put(id(own.number), new Attempt(own.number, null, clock.instant(), 0, null));
+  void succeeded(Attempt attempt) {
+    stored.put(id(attempt.number), new Attempt(attempt.number, null, clock.instant(), 0, null));
   }
 
   /// The order goes on after a pause.
-  void paused(Attempt own, Duration pause) {
+  void paused(Attempt attempt, Duration pause) {
     stored.put(
-        id(own.number), new Attempt(own.number, null, after(pause), own.failures, own.problem));
+        id(attempt.number),
+        new Attempt(attempt.number, null, after(pause), attempt.failures, attempt.problem));
   }
 
-  /// @param asked the pause that the authority wants
-  /// @param longest of its own pauses, so that a certificate with a short life gets enough attempts
-  void failed(Attempt own, String why, Duration asked, Duration longest) {
+  /// @param retryAfter the pause that the authority wants
+  /// @param maxBackoff of its own pauses, so that a certificate with a short life gets enough
+  ///   attempts
+  void failed(Attempt attempt, String reason, Duration retryAfter, Duration maxBackoff) {
     Duration usual =
-        Collections.min(List.of(PAUSES.get(Math.min(own.failures, PAUSES.size() - 1)), longest));
-    Duration least =
-        Collections.max(List.of(asked, own.failures + 1 < BURST ? Duration.ZERO : REFILL));
-    Instant next = after(Collections.max(List.of(usual, least, PAUSES.getFirst())));
+        Collections.min(
+            List.of(PAUSES.get(Math.min(attempt.failures, PAUSES.size() - 1)), maxBackoff));
+    Duration minDelay =
+        Collections.max(List.of(retryAfter, attempt.failures + 1 < BURST ? Duration.ZERO : REFILL));
+    Instant next = after(Collections.max(List.of(usual, minDelay, PAUSES.getFirst())));
     String sooner =
         ", or%s after a restart or `relais ctl acme renew`"
             .formatted(
-                least.isPositive() ? " from " + after(least).truncatedTo(ChronoUnit.SECONDS) : "");
+                minDelay.isPositive()
+                    ? " from " + after(minDelay).truncatedTo(ChronoUnit.SECONDS)
+                    : "");
     String problem =
         "%s (tried by %s; next attempt at %s%s)"
             .formatted(
-                why,
+                reason,
                 node,
                 next.truncatedTo(ChronoUnit.SECONDS),
-                least.compareTo(usual) < 0 ? sooner : ", as requested by the CA");
-    earliest.put(namesId, least.isPositive() ? after(least) : Instant.EPOCH);
-    stored.put(id(own.number), new Attempt(own.number, null, next, own.failures + 1, problem));
+                minDelay.compareTo(usual) < 0 ? sooner : ", as requested by the CA");
+    earliest.put(namesId, minDelay.isPositive() ? after(minDelay) : Instant.EPOCH);
+    stored.put(
+        id(attempt.number), new Attempt(attempt.number, null, next, attempt.failures + 1, problem));
   }
 
   private Instant after(Duration pause) {

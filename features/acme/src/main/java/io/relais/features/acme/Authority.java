@@ -55,7 +55,7 @@ final class Authority implements Issuer {
   private static final Duration REQUEST_MAX = Duration.ofMinutes(1);
 
   private interface Request<T> {
-    T run(AcmeSession at) throws AcmeException, IOException;
+    T run(AcmeSession acme) throws AcmeException, IOException;
   }
 
   private final AcmeConfiguration settings;
@@ -75,8 +75,8 @@ final class Authority implements Issuer {
 
   /// On another thread, because the library would wait for the body of an answer forever.
   private <T> T send(Request<T> request) throws Failure, InterruptedException {
-    try (var at = new AcmeSession(settings.directory(), tls)) {
-      var task = new FutureTask<>(() -> request.run(at));
+    try (var acme = new AcmeSession(settings.directory(), tls)) {
+      var task = new FutureTask<>(() -> request.run(acme));
       Threads.light().name("relais-acme-request").start(task);
       try {
         return task.get(REQUEST_MAX.toSeconds(), TimeUnit.SECONDS);
@@ -86,7 +86,7 @@ final class Authority implements Issuer {
         if (e.getCause() instanceof AccountRequired required) {
           throw required;
         }
-        throw new Failure(explain(requireNonNullElse(e.getCause(), e)), at.pause());
+        throw new Failure(explain(requireNonNullElse(e.getCause(), e)), acme.pause());
       } finally {
         task.cancel(true);
       }
@@ -98,17 +98,17 @@ final class Authority implements Issuer {
       throws Failure, InterruptedException {
     accounts.clear();
     validated.clear();
-    return send(at -> newOrder(at, login(at, account), replaces).getLocation().toString());
+    return send(acme -> newOrder(acme, login(acme, account), replaces).getLocation().toString());
   }
 
   /// An order that names the old certificate is free of Let's Encrypt's limits.
-  private Order newOrder(AcmeSession at, Login login, @Nullable X509Certificate replaces)
+  private Order newOrder(AcmeSession acme, Login login, @Nullable X509Certificate replaces)
       throws AcmeException {
-    if (replaces != null && at.session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent()) {
+    if (replaces != null && acme.session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent()) {
       try {
         return login.newOrder().domains(settings.domains()).replaces(replaces).create();
       } catch (AcmeException | AcmeProtocolException e) {
-        if (e instanceof AcmeException && !at.isRefused()) {
+        if (e instanceof AcmeException && !acme.isRefused()) {
           throw e;
         }
         LOG.debug("The order cannot reference the old certificate: {}", e.getMessage());
@@ -119,38 +119,38 @@ final class Authority implements Issuer {
 
   @Override
   public boolean hasAccount(KeyPair account) throws Failure, InterruptedException {
-    return send(at -> existingLogin(at, account).isPresent());
+    return send(acme -> existingLogin(acme, account).isPresent());
   }
 
   @Override
   public OrderState inspect(KeyPair account, String url) throws Failure, InterruptedException {
-    return send(at -> state(at, login(at, account).bindOrder(URI.create(url).toURL())));
+    return send(acme -> state(acme, login(acme, account).bindOrder(URI.create(url).toURL())));
   }
 
-  private OrderState state(AcmeSession at, Order order) throws AcmeException, IOException {
+  private OrderState state(AcmeSession acme, Order order) throws AcmeException, IOException {
     try {
       var unused = order.fetch();
     } catch (AcmeServerException e) {
-      if (!isFinal(at, e)) {
+      if (!isFinal(acme, e)) {
         throw e;
       }
       return new Unknown(explain(e));
     }
-    Duration pause = at.pause();
+    Duration pause = acme.pause();
     return switch (order.getStatus()) {
       case READY -> new Ready();
       case PROCESSING -> new Processing(pause);
       case VALID -> new Valid(order.getCertificate().getCertificateChain());
-      case PENDING -> open(at, order).findFirst().orElse(new Processing(pause));
-      case INVALID -> invalid(at, order);
+      case PENDING -> open(acme, order).findFirst().orElse(new Processing(pause));
+      case INVALID -> invalid(acme, order);
       default -> throw new IOException("the CA returned an unknown order status");
     };
   }
 
-  private OrderState invalid(AcmeSession at, Order order) {
+  private OrderState invalid(AcmeSession acme, Order order) {
     var refused = new Invalid("the CA refused the order: " + reason(order.getError()));
     try {
-      return open(at, order).filter(Invalid.class::isInstance).findFirst().orElse(refused);
+      return open(acme, order).filter(Invalid.class::isInstance).findFirst().orElse(refused);
     } catch (AcmeLazyLoadingException | AcmeProtocolException e) {
       LOG.debug("Cannot read the authorizations of an invalid order: {}", e.getMessage());
       return refused;
@@ -158,11 +158,11 @@ final class Authority implements Issuer {
   }
 
   /// What the authorizations need that are not valid. An authority may list them in any order.
-  private Stream<OrderState> open(AcmeSession at, Order order) {
+  private Stream<OrderState> open(AcmeSession acme, Order order) {
     return order.getAuthorizations().stream()
-        .sorted(Comparator.comparing(one -> one.getLocation().toString()))
-        .filter(one -> !isValid(one))
-        .map(one -> need(one, at.pause()));
+        .sorted(Comparator.comparing(authorization -> authorization.getLocation().toString()))
+        .filter(authorization -> !isValid(authorization))
+        .map(authorization -> need(authorization, acme.pause()));
   }
 
   private boolean isValid(Authorization authorization) {
@@ -203,9 +203,9 @@ final class Authority implements Issuer {
   public void validate(KeyPair account, Solver.Proof proof) throws Failure, InterruptedException {
     var unused =
         send(
-            at -> {
+            acme -> {
               Challenge challenge =
-                  login(at, account).bindChallenge(URI.create(proof.challenge()).toURL());
+                  login(acme, account).bindChallenge(URI.create(proof.challenge()).toURL());
               if (challenge.getStatus() == Status.PENDING) {
                 challenge.trigger();
               }
@@ -217,8 +217,8 @@ final class Authority implements Issuer {
   public void sign(KeyPair account, String url, KeyPair key) throws Failure, InterruptedException {
     var unused =
         send(
-            at -> {
-              Order order = login(at, account).bindOrder(URI.create(url).toURL());
+            acme -> {
+              Order order = login(acme, account).bindOrder(URI.create(url).toURL());
               order.execute(key);
               return order;
             });
@@ -227,10 +227,10 @@ final class Authority implements Issuer {
   @Override
   public Advice advise(X509Certificate certificate) throws Failure, InterruptedException {
     return send(
-        at -> {
-          URL base = at.session.resourceUrlOptional(Resource.RENEWAL_INFO).orElse(null);
-          Window window = base == null ? null : window(at.session, base, certificate);
-          return new Advice(window, at.date(), at.pause());
+        acme -> {
+          URL base = acme.session.resourceUrlOptional(Resource.RENEWAL_INFO).orElse(null);
+          Window window = base == null ? null : window(acme.session, base, certificate);
+          return new Advice(window, acme.date(), acme.pause());
         });
   }
 
@@ -250,27 +250,27 @@ final class Authority implements Issuer {
     }
   }
 
-  private Login login(AcmeSession at, KeyPair key) throws AcmeException, IOException {
+  private Login login(AcmeSession acme, KeyPair key) throws AcmeException, IOException {
     URL known = accounts.get(key.getPublic());
     if (known != null) {
-      return at.session.login(known, key);
+      return acme.session.login(known, key);
     }
     // An external account key may be valid only once, and only a new account needs it
     // (RFC 8555, section 7.3.4).
     boolean isExternal =
-        settings.eabKid() != null || at.session.getMetadata().isExternalAccountRequired();
-    Optional<Login> existing = isExternal ? existingLogin(at, key) : Optional.empty();
-    Login login = existing.isPresent() ? existing.get() : register(at.session, key);
+        settings.eabKid() != null || acme.session.getMetadata().isExternalAccountRequired();
+    Optional<Login> existing = isExternal ? existingLogin(acme, key) : Optional.empty();
+    Login login = existing.isPresent() ? existing.get() : register(acme.session, key);
     accounts.put(key.getPublic(), login.getAccountLocation());
     return login;
   }
 
-  private static Optional<Login> existingLogin(AcmeSession at, KeyPair key) throws AcmeException {
+  private static Optional<Login> existingLogin(AcmeSession acme, KeyPair key) throws AcmeException {
     try {
       return Optional.of(
-          new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(at.session));
+          new AccountBuilder().useKeyPair(key).onlyExisting().createLogin(acme.session));
     } catch (AcmeServerException e) {
-      if (!isFinal(at, e)) {
+      if (!isFinal(acme, e)) {
         throw e;
       }
       LOG.debug("The CA has no usable account for this key: {}", e.getMessage());
@@ -293,8 +293,8 @@ final class Authority implements Issuer {
   }
 
   /// Whether the same request would be refused again.
-  private static boolean isFinal(AcmeSession at, AcmeServerException refusal) {
-    return at.isRefused() && !refusal.getType().toString().endsWith(":badNonce");
+  private static boolean isFinal(AcmeSession acme, AcmeServerException refusal) {
+    return acme.isRefused() && !refusal.getType().toString().endsWith(":badNonce");
   }
 
   private static String reason(Optional<Problem> problem) {

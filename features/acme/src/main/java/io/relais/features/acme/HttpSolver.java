@@ -49,9 +49,9 @@ final class HttpSolver implements Solver, WebServer.Handler {
   @Override
   public void handle(Exchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    String answer = path.startsWith(PATH) ? answers.get(path.substring(PATH.length())) : null;
-    String text = answer == null ? "Relais answers only ACME challenges here.\n" : answer;
+    String response = path.startsWith(PATH) ? answers.get(path.substring(PATH.length())) : null;
+    String text = response == null ? "Relais answers only ACME challenges here.\n" : response;
     ApiRouter.protect(exchange);
-    ApiRouter.send(exchange, answer == null ? 404 : 200, text.getBytes(UTF_8), "text/plain");
+    ApiRouter.send(exchange, response == null ? 404 : 200, text.getBytes(UTF_8), "text/plain");
   }
 }

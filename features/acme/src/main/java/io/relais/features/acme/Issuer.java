@@ -15,8 +15,8 @@ interface Issuer {
     /// What the authority has asked for; not positive: nothing.
     final Duration pause;
 
-    Failure(String why, Duration pause) {
-      super(why);
+    Failure(String reason, Duration pause) {
+      super(reason);
       this.pause = pause;
     }
   }

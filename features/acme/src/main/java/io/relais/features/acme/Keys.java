@@ -42,8 +42,8 @@ final class Keys {
           text.encodeToString(pair.getPublic().getEncoded()));
     }
 
-    Stored replace(SecretFields.Replacement each) {
-      return new Stored(each.of(null, privateKey), publicKey);
+    Stored replace(SecretFields.Replacement replacement) {
+      return new Stored(replacement.of(null, privateKey), publicKey);
     }
 
     boolean isMissing() {

@@ -52,8 +52,8 @@ final class Ordering {
       Instant createdAt,
       Solver.@Nullable Proof proof,
       @Nullable Instant waitingSince) {
-    Order replace(SecretFields.Replacement each) {
-      return new Order(url, key.replace(each), createdAt, proof, waitingSince);
+    Order replace(SecretFields.Replacement replacement) {
+      return new Order(url, key.replace(replacement), createdAt, proof, waitingSince);
     }
   }
 
@@ -97,9 +97,9 @@ final class Ordering {
     Order order = order(account, current);
     Issuer.OrderState state = issuer.inspect(account, order.url);
     boolean mayBeSigned = order.proof == null && order.waitingSince != null;
-    if (state instanceof Issuer.Unknown(String why)
+    if (state instanceof Issuer.Unknown(String unknownReason)
         && !hasPassed(mayBeSigned ? SIGNED_KEPT : KNOWN_AFTER, order.createdAt)) {
-      throw new IOException(why);
+      throw new IOException(unknownReason);
     }
     if (!(state instanceof Issuer.Pending pending && pending.proof().equals(order.proof))) {
       order = cleanUp(order);
@@ -107,14 +107,15 @@ final class Ordering {
     return switch (state) {
       case Issuer.Pending pending -> prove(account, order, pending);
       case Issuer.Ready unused -> {
-        Order asked = save(order, null, requireNonNullElse(order.waitingSince, documents.now()));
+        Order finalizing =
+            save(order, null, requireNonNullElse(order.waitingSince, documents.now()));
         issuer.sign(account, order.url, order.key.pair(settings.keyType()));
-        yield poll(asked, Duration.ZERO);
+        yield poll(finalizing, Duration.ZERO);
       }
       case Issuer.Processing(Duration pause) -> poll(order, pause);
       case Issuer.Valid(List<X509Certificate> chain) -> signed(order, chain);
-      case Issuer.Invalid(String why) -> throw giveUp(order, why);
-      case Issuer.Unknown(String why) -> throw giveUp(order, why);
+      case Issuer.Invalid(String reason) -> throw giveUp(order, reason);
+      case Issuer.Unknown(String reason) -> throw giveUp(order, reason);
     };
   }
 
@@ -176,11 +177,11 @@ final class Ordering {
       }
       return poll(order, pending.pause());
     }
-    Order begun = save(cleanUp(order), pending.proof(), null);
+    Order withProof = save(cleanUp(order), pending.proof(), null);
     try {
       solver.present(pending.proof());
     } catch (IOException e) {
-      var unused = cleanUp(begun);
+      var unused = cleanUp(withProof);
       throw e;
     }
     issuer.validate(account, pending.proof());
@@ -188,11 +189,11 @@ final class Ordering {
   }
 
   /// The longer it takes, the less often it asks.
-  private Waiting poll(Order order, Duration asked) {
+  private Waiting poll(Order order, Duration retryAfter) {
     Duration waited =
         Duration.between(requireNonNullElse(order.waitingSince, order.createdAt), documents.now());
-    Duration own = Duration.ofSeconds(Math.clamp(waited.toSeconds() / 4, 1, POLL_SECONDS_MAX));
-    return new Waiting(Collections.max(List.of(own, asked)));
+    Duration backoff = Duration.ofSeconds(Math.clamp(waited.toSeconds() / 4, 1, POLL_SECONDS_MAX));
+    return new Waiting(Collections.max(List.of(backoff, retryAfter)));
   }
 
   private Signed signed(Order order, List<X509Certificate> chain)
@@ -200,16 +201,16 @@ final class Ordering {
     String pem = Keys.pem(chain, order.key.pair(settings.keyType()).getPrivate());
     // A certificate that listeners refuse would stop the next start of every node.
     var text = new TlsFile(Path.of("the new certificate"), pem.getBytes(UTF_8));
-    X509Certificate own = Identity.of(text, text, null).chain().getFirst();
+    X509Certificate leaf = Identity.of(text, text, null).chain().getFirst();
     return new Signed(
-        new Issued(pem, own.getNotBefore().toInstant(), own.getNotAfter().toInstant()),
+        new Issued(pem, leaf.getNotBefore().toInstant(), leaf.getNotAfter().toInstant()),
         order.createdAt);
   }
 
-  private IOException giveUp(Order order, String why) throws InterruptedException {
+  private IOException giveUp(Order order, String reason) throws InterruptedException {
     var unused = cleanUp(order);
     documents.orders.drop(id);
-    return new IOException(why);
+    return new IOException(reason);
   }
 
   private Order cleanUp(Order order) throws InterruptedException {

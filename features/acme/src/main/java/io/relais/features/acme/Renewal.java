@@ -78,14 +78,14 @@ record Renewal(
   /// @param systemNow with the authority's clock, it corrects a log time that is behind, as on a
   ///   machine that starts before it knows the date
   Renewal advised(Issued issued, Issuer.Advice advice, Instant now, Instant systemNow) {
-    Instant theirs = requireNonNullElse(advice.now(), systemNow);
-    Instant agreed =
-        Stream.of(now.minus(skew), systemNow.minus(skew), theirs).sorted().toList().get(1);
+    Instant caNow = requireNonNullElse(advice.now(), systemNow);
+    Instant medianNow =
+        Stream.of(now.minus(skew), systemNow.minus(skew), caNow).sorted().toList().get(1);
     Issuer.Window window = advice.window();
     Instant due =
-        window != null && window.end().isBefore(theirs)
+        window != null && window.end().isBefore(caNow)
             ? now
-            : now.plus(Duration.between(agreed, choose(issued, window)));
+            : now.plus(Duration.between(medianNow, choose(issued, window)));
     // An authority that wants each new certificate replaced at once must not use up its limit.
     Instant earliest =
         early == 0

@@ -57,13 +57,13 @@ class AcmeCertificateTest {
     return Files.readString(AcmeConfiguration.fileIn(folder.resolve(node)));
   }
 
-  private void pass(int times, Duration each, AcmeCertificate... nodes)
+  private void pass(int times, Duration interval, AcmeCertificate... nodes)
       throws InterruptedException {
     for (int i = 0; i < times; i++) {
       for (AcmeCertificate node : nodes) {
         node.step();
       }
-      store.clock.advance(each);
+      store.clock.advance(interval);
     }
   }
 

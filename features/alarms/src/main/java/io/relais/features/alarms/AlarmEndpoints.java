@@ -51,12 +51,15 @@ record AlarmEndpoints(
   }
 
   private Items<Alarm> history(Call call) {
-    Predicate<Alarm> wanted = ofNode(call);
+    Predicate<Alarm> nodeFilter = ofNode(call);
     return Pages.of(
         alarmLog.newestFirst(),
         call,
         id ->
-            Optional.ofNullable(alarmLog.get(id)).filter(wanted).map(this::described).orElse(null));
+            Optional.ofNullable(alarmLog.get(id))
+                .filter(nodeFilter)
+                .map(this::described)
+                .orElse(null));
   }
 
   private Predicate<Alarm> ofNode(Call call) {
@@ -70,7 +73,7 @@ record AlarmEndpoints(
         ofAllNodes()
             .filter(ofNode(call))
             .sorted(Comparator.comparing(Alarm::id))
-            .filter(one -> after == null || one.id().compareTo(after) > 0)
+            .filter(alarm -> after == null || alarm.id().compareTo(after) > 0)
             .limit(call.limit() + 1L)
             .toList();
     Items<Alarm> page = Pages.first(found, call, Alarm::id, this::described);
@@ -91,7 +94,7 @@ record AlarmEndpoints(
   private Alarm alarm(Call call) {
     String id = call.path("id");
     return ofAllNodes()
-        .filter(one -> one.id().equals(id))
+        .filter(alarm -> alarm.id().equals(id))
         .findFirst()
         .or(() -> Optional.ofNullable(alarmLog.get(id)))
         .orElseThrow(() -> ApiException.notFound("There is no alarm '" + id + "'"));

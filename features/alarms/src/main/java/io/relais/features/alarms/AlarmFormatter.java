@@ -101,7 +101,9 @@ record AlarmFormatter(
   String time(long seconds) {
     TimeUnit unit =
         UNITS.stream()
-            .filter(one -> seconds % one.toSeconds(1) == 0 || seconds >= one.toSeconds(5))
+            .filter(
+                candidate ->
+                    seconds % candidate.toSeconds(1) == 0 || seconds >= candidate.toSeconds(5))
             .findFirst()
             .orElseThrow();
     long count = seconds / unit.toSeconds(1);

@@ -53,16 +53,16 @@ final class AlarmLog implements Alarms.Listener {
   private Stream<Alarm> active() {
     // Every second asks this, so cleared alarms are not even parsed.
     return broker.store().documents().all(COLLECTION).entrySet().stream()
-        .filter(one -> !isCleared(one.getValue()))
-        .map(one -> shelf.get(one.getKey()))
+        .filter(entry -> !isCleared(entry.getValue()))
+        .map(entry -> shelf.get(entry.getKey()))
         .filter(Objects::nonNull)
         .filter(alarm -> alarm.clearedAt() == null);
   }
 
-  private Map<String, Alarm> ended(Predicate<Alarm> which) {
+  private Map<String, Alarm> ended(Predicate<Alarm> filter) {
     Instant now = Instant.ofEpochMilli(broker.store().logTimeMillis());
     return active()
-        .filter(which)
+        .filter(filter)
         .collect(Collectors.toMap(Alarm::id, alarm -> Alarms.cleared(alarm, now)));
   }
 
@@ -76,7 +76,8 @@ final class AlarmLog implements Alarms.Listener {
   public void raised(Alarm alarm) {
     LOG.warn("Alarm {}{}: {}", alarm.name(), of(alarm), alarm.message());
     if (alarm.name().equals(NodeAlarm.NODE_GONE.kind.name())) {
-      ended(one -> Objects.equals(one.node(), alarm.subject())).forEach(shelf::putLater);
+      ended(otherAlarm -> Objects.equals(otherAlarm.node(), alarm.subject()))
+          .forEach(shelf::putLater);
     }
     keep(alarm, "$events/alarm/raised");
   }

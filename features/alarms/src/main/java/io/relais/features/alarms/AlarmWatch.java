@@ -153,36 +153,36 @@ final class AlarmWatch {
   private void sync() {
     SyncTimes times = broker.store().syncs();
     ClusterView cluster = broker.store().cluster();
-    long ofLog = cluster == null ? 0 : cluster.diskWait().toNanos();
-    thresholds.onSyncs(times.count(), times.nanos(), Math.max(times.underWayNanos(), ofLog));
+    long logWaitNanos = cluster == null ? 0 : cluster.diskWait().toNanos();
+    thresholds.onSyncs(times.count(), times.nanos(), Math.max(times.underWayNanos(), logWaitNanos));
   }
 
   private void store() {
     StateSizes sizes = broker.store().sizes();
-    StoreLimits most = broker.store().limits();
-    thresholds.onStored(sizes.sessions(), most.sessions(), "sessions", "limits.sessions");
-    thresholds.onStored(sizes.heapBytes(), most.heapBytes(), "bytes", "heap for sessions");
-    thresholds.onStored(sizes.bytes(), most.totalBytes(), "bytes", "limits.store-bytes");
+    StoreLimits limits = broker.store().limits();
+    thresholds.onStored(sizes.sessions(), limits.sessions(), "sessions", "limits.sessions");
+    thresholds.onStored(sizes.heapBytes(), limits.heapBytes(), "bytes", "heap for sessions");
+    thresholds.onStored(sizes.bytes(), limits.totalBytes(), "bytes", "limits.store-bytes");
     thresholds.onStored(
         sizes.retainedMessages(),
-        most.retainedMessages(),
+        limits.retainedMessages(),
         "retained messages",
         "limits.retained-messages");
     thresholds.onStored(
         sizes.delayedMessages(),
-        most.delayedMessages(),
+        limits.delayedMessages(),
         "delayed messages",
         "limits.delayed-messages");
   }
 
   private void certificates(List<Listener> open) {
     List<String> subjects = new ArrayList<>(List.of(OF_CLUSTER));
-    for (Listener one : open) {
-      var certificate = one.certificate();
-      if (certificate != null && !isRenewed(one.name())) {
-        subjects.add(one.name());
+    for (Listener listener : open) {
+      var certificate = listener.certificate();
+      if (certificate != null && !isRenewed(listener.name())) {
+        subjects.add(listener.name());
         thresholds.onCertificate(
-            one.name(),
+            listener.name(),
             certificate.subject(),
             Objects.requireNonNullElse(certificate.validFrom(), Instant.EPOCH),
             certificate.expiresAt(),
@@ -191,13 +191,13 @@ final class AlarmWatch {
     }
     alarms.keepOnly(NodeAlarm.CERTIFICATE_EXPIRES.kind, subjects);
     ClusterControl control = broker.store().control();
-    X509Certificate own = control == null ? null : control.certificate();
-    if (own != null) {
+    X509Certificate clusterCertificate = control == null ? null : control.certificate();
+    if (clusterCertificate != null) {
       thresholds.onCertificate(
           OF_CLUSTER,
-          own.getSubjectX500Principal().getName(),
-          own.getNotBefore().toInstant(),
-          own.getNotAfter().toInstant(),
+          clusterCertificate.getSubjectX500Principal().getName(),
+          clusterCertificate.getNotBefore().toInstant(),
+          clusterCertificate.getNotAfter().toInstant(),
           "without it, the nodes cannot connect to each other; renew it with `relais certs --cluster NODES --renew` or `relais manager renew`");
     }
   }
@@ -210,10 +210,10 @@ final class AlarmWatch {
   private void listeners(List<Listener> open) {
 
     List<String> serving = open.stream().map(Listener::name).toList();
-    List<String> wanted =
+    List<String> configured =
         configuration.get().listeners().stream().map(ListenerConfiguration::name).toList();
-    alarms.keepOnly(NodeAlarm.LISTENER_DOWN.kind, wanted);
-    for (String name : wanted) {
+    alarms.keepOnly(NodeAlarm.LISTENER_DOWN.kind, configured);
+    for (String name : configured) {
       boolean down = !serving.contains(name);
       alarms.see(
           NodeAlarm.LISTENER_DOWN.kind,
@@ -251,10 +251,14 @@ final class AlarmWatch {
           devices.isCompletedExceptionally()
               ? List.of()
               : devices.join().stream()
-                  .filter(one -> one.refusedLogin() != null)
-                  .max(Comparator.comparingLong(one -> requireNonNull(one.refusedLogin()).millis()))
+                  .filter(device -> device.refusedLogin() != null)
+                  .max(
+                      Comparator.comparingLong(
+                          device -> requireNonNull(device.refusedLogin()).millis()))
                   .map(
-                      one -> new Cause(one.clientId(), requireNonNull(one.refusedLogin()).reason()))
+                      device ->
+                          new Cause(
+                              device.clientId(), requireNonNull(device.refusedLogin()).reason()))
                   .stream()
                   .toList();
       devices = broker.devices().remembered();
@@ -266,16 +270,16 @@ final class AlarmWatch {
     long since =
         broker.store().logTimeMillis() - TimeUnit.SECONDS.toMillis(Thresholds.RATE_SECONDS);
     return broker.history().drops().stream()
-        .filter(one -> one.timeMillis() >= since && one.reason() != Counter.DROPPED_EXPIRED)
+        .filter(drop -> drop.timeMillis() >= since && drop.reason() != Counter.DROPPED_EXPIRED)
         .map(
-            one ->
+            drop ->
                 new Cause(
-                    one.clientId() == null
-                            || one.clientId().startsWith("$share/")
-                            || one.clientId().startsWith("$queue/")
-                        ? one.publisher()
-                        : one.clientId(),
-                    one.reason().reason()))
+                    drop.clientId() == null
+                            || drop.clientId().startsWith("$share/")
+                            || drop.clientId().startsWith("$queue/")
+                        ? drop.publisher()
+                        : drop.clientId(),
+                    drop.reason().reason()))
         .toList();
   }
 

@@ -223,8 +223,8 @@ final class Alarms {
 
   synchronized int active(AlarmKind kind) {
     int count = 0;
-    for (Map.Entry<Key, AlarmState> one : states.entrySet()) {
-      count += one.getKey().kind.equals(kind) && one.getValue().active != null ? 1 : 0;
+    for (Map.Entry<Key, AlarmState> entry : states.entrySet()) {
+      count += entry.getKey().kind.equals(kind) && entry.getValue().active != null ? 1 : 0;
     }
     return count;
   }

@@ -219,13 +219,13 @@ public final class AlarmsFeature implements Feature {
     context
         .registeredLimits()
         .forEach(
-            one ->
+            limit ->
                 meters.counter(
                     "limit.reached",
                     "Number of times the node discarded data or skipped work because it reached a limit",
-                    one.count(),
+                    limit.count(),
                     "limit",
-                    one.key()));
+                    limit.key()));
     plugins.measure(meters);
   }
 

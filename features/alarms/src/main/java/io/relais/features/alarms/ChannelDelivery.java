@@ -76,8 +76,8 @@ final class ChannelDelivery {
   private long end;
   private int itemsMax = Integer.MAX_VALUE; // of the next message
 
-  ChannelDelivery(Clock clock, AlarmFormatter words) {
-    this.words = words;
+  ChannelDelivery(Clock clock, AlarmFormatter formatter) {
+    this.words = formatter;
     machine =
         new DeliveryMachine(clock, ChannelDelivery::backoff, PROBE_PAUSE, new SplittableRandom());
     rate = new TokenBucket(clock, BURST, Duration.ofMinutes(1));
@@ -175,10 +175,10 @@ final class ChannelDelivery {
   }
 
   /// @return whether its sentences are finished: taken, or refused for good
-  boolean onAnswer(Attempt attempt, Answer answer) {
-    boolean isRefused = answer instanceof Answer.Refused;
+  boolean onAnswer(Attempt attempt, Answer response) {
+    boolean isRefused = response instanceof Answer.Refused;
     hasRefusal |= isRefused;
-    if (isRefused || !(answer instanceof Answer.Failure)) {
+    if (isRefused || !(response instanceof Answer.Failure)) {
       var unused = rate.take();
     }
     if (isRefused && attempt.items.size() > 1) {
@@ -186,7 +186,7 @@ final class ChannelDelivery {
       return false;
     }
     machine.onSent(attempt.send);
-    if (machine.onAnswer(attempt.send, answer) == Verdict.KEEP) {
+    if (machine.onAnswer(attempt.send, response) == Verdict.KEEP) {
       return false;
     }
     numbered.subMap(attempt.send.from(), attempt.send.below()).clear();

@@ -44,13 +44,15 @@ final class Channels {
     documents = secrets.collection("channels", Channel.class, Channels::replaceSecrets);
   }
 
-  private static Channel replaceSecrets(Channel of, SecretFields.Replacement each) {
-    String url = of.url();
-    String secret = of.secret();
+  private static Channel replaceSecrets(Channel channel, SecretFields.Replacement replacement) {
+    String url = channel.url();
+    String secret = channel.secret();
     return with(
-        of,
-        url != null && of.type() == Channel.Kind.SLACK ? each.of("channel " + of.name(), url) : url,
-        secret == null ? null : each.of("channel " + of.name(), secret),
+        channel,
+        url != null && channel.type() == Channel.Kind.SLACK
+            ? replacement.of("channel " + channel.name(), url)
+            : url,
+        secret == null ? null : replacement.of("channel " + channel.name(), secret),
         null);
   }
 
@@ -63,33 +65,33 @@ final class Channels {
     return new TreeMap<>(documents.all());
   }
 
-  static Channel withoutSecrets(Channel of, @Nullable String problem) {
+  static Channel withoutSecrets(Channel channel, @Nullable String problem) {
     return with(
-        of,
-        of.type() == Channel.Kind.SLACK ? null : of.url(),
+        channel,
+        channel.type() == Channel.Kind.SLACK ? null : channel.url(),
         null,
-        lacksSecret(of) ? LACKS_SECRET : problem);
+        lacksSecret(channel) ? LACKS_SECRET : problem);
   }
 
   static Channel with(
-      Channel of, @Nullable String url, @Nullable String secret, @Nullable String problem) {
+      Channel channel, @Nullable String url, @Nullable String secret, @Nullable String problem) {
     return new Channel(
-        of.name(),
-        of.type(),
+        channel.name(),
+        channel.type(),
         url,
-        of.to(),
-        of.from(),
-        of.username(),
+        channel.to(),
+        channel.from(),
+        channel.username(),
         secret,
-        of.insecure(),
-        of.nodeAlarms(),
+        channel.insecure(),
+        channel.nodeAlarms(),
         problem,
-        of.ca(),
-        of.certificate(),
-        of.certificateKey(),
-        of.ehloName(),
-        of.language(),
-        of.dashboardUrl());
+        channel.ca(),
+        channel.certificate(),
+        channel.certificateKey(),
+        channel.ehloName(),
+        channel.language(),
+        channel.dashboardUrl());
   }
 
   /// Checks a channel, and adds defaults and the stored secret. That never goes to another server.
@@ -104,7 +106,8 @@ final class Channels {
             given.type() != null, "type", "is missing; write ntfy, telegram, email, slack or mqtt")
         .throwIfAny();
     Optional<Channel> before =
-        Optional.ofNullable(documents.get(name)).filter(one -> one.type() == given.type());
+        Optional.ofNullable(documents.get(name))
+            .filter(existing -> existing.type() == given.type());
     String url =
         text(
             "url",
@@ -120,11 +123,11 @@ final class Channels {
     String stored =
         before
             .filter(
-                one ->
+                existing ->
                     given.secret() == null
-                        && url.equals(one.url())
-                        && Objects.equals(one.ca(), given.ca())
-                        && Objects.equals(one.insecure(), isInsecure))
+                        && url.equals(existing.url())
+                        && Objects.equals(existing.ca(), given.ca())
+                        && Objects.equals(existing.insecure(), isInsecure))
             .map(Channel::secret)
             .orElse("");
     String secret = text("secret", given.secret(), stored, check);
@@ -223,8 +226,9 @@ final class Channels {
             "must be like https://mqtt.example.com:18083, with up to 200 characters");
   }
 
-  static ClientTls tls(Channel of) {
-    return new ClientTls(path(of.ca()), path(of.certificate()), path(of.certificateKey()));
+  static ClientTls tls(Channel channel) {
+    return new ClientTls(
+        path(channel.ca()), path(channel.certificate()), path(channel.certificateKey()));
   }
 
   private static @Nullable Path path(@Nullable String file) {
@@ -282,12 +286,13 @@ final class Channels {
   }
 
   /// To the alarms in the dashboard.
-  static Optional<String> link(Channel of) {
-    return Optional.ofNullable(of.dashboardUrl()).map(url -> url.replaceFirst("/?$", "/alarms"));
+  static Optional<String> link(Channel channel) {
+    return Optional.ofNullable(channel.dashboardUrl())
+        .map(url -> url.replaceFirst("/?$", "/alarms"));
   }
 
-  static String withLink(Channel of, String text) {
-    return link(of).map(link -> text + "\n" + link).orElse(text);
+  static String withLink(Channel channel, String text) {
+    return link(channel).map(link -> text + "\n" + link).orElse(text);
   }
 
   Declarable declarable() {

@@ -21,8 +21,8 @@ final class ClusterWatch {
   private long seconds;
   private long unappliedSeconds;
 
-  ClusterWatch(Alarms alarms, String ownNode) {
-    this.ownNode = ownNode;
+  ClusterWatch(Alarms alarms, String localNode) {
+    this.ownNode = localNode;
     this.alarms = alarms;
   }
 
@@ -95,18 +95,18 @@ final class ClusterWatch {
 
   /// Also for a single node.
   ///
-  /// @param ownDamage the error that names a damaged file of this node; null: there is none
+  /// @param localDamage the error that names a damaged file of this node; null: there is none
   /// @param view null on a single node
   void checkStores(
-      @Nullable String ownDamage, List<NodeProblem> problems, @Nullable ClusterView view) {
+      @Nullable String localDamage, List<NodeProblem> problems, @Nullable ClusterView view) {
     Map<String, String> damaged = messages(problems, NodeProblem.Kind.DAMAGED);
-    if (ownDamage != null) {
+    if (localDamage != null) {
       String advice =
           view != null && view.addresses().size() > 1
               ? NodeProblem.repairAdvice(view.members().size())
               : "the node stops when it reads this file, and backups fail; check the disk, and restore a backup";
       damaged.put(
-          ownNode, "the data of %s is damaged (%s); %s".formatted(ownNode, ownDamage, advice));
+          ownNode, "the data of %s is damaged (%s); %s".formatted(ownNode, localDamage, advice));
     }
     alarms.keepOnly(NodeAlarm.STORE_DAMAGED.kind, damaged.keySet());
     damaged.forEach((node, message) -> alarms.see(NodeAlarm.STORE_DAMAGED.kind, node, message));

@@ -24,11 +24,11 @@ record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents
   public Object export() {
     Map<String, Channel> all = channels.all();
     all.replaceAll(
-        (name, one) ->
+        (name, channel) ->
             Channels.with(
-                one,
-                one.type() == Channel.Kind.SLACK ? KEPT : one.url(),
-                hasSecret(one) ? KEPT : null,
+                channel,
+                channel.type() == Channel.Kind.SLACK ? KEPT : channel.url(),
+                hasSecret(channel) ? KEPT : null,
                 null));
     return all;
   }
@@ -38,9 +38,9 @@ record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents
   }
 
   @Override
-  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+  public void plan(Map<String, JsonNode> desired, Set<String> removed, ChangeSet changes) {
     changes.each(
-        wanted,
+        desired,
         Channel.class,
         (name, given) -> {
           new FieldCheck()
@@ -67,7 +67,7 @@ record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents
           put(name, whole, changes);
         });
     removed.forEach(name -> put(name, null, changes));
-    Declarable.requireAtMost(Channels.CHANNELS_MAX, documents.ids(), wanted.keySet(), removed);
+    Declarable.requireAtMost(Channels.CHANNELS_MAX, documents.ids(), desired.keySet(), removed);
   }
 
   private void put(String name, @Nullable Channel channel, ChangeSet changes) {

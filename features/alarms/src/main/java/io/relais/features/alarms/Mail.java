@@ -52,8 +52,8 @@ final class Mail {
   static @Nullable String problemWith(String addresses) {
     String advice = "must be e-mail addresses like ann@example.com, separated by commas";
     try {
-      for (InternetAddress one : InternetAddress.parse(addresses)) {
-        one.validate();
+      for (InternetAddress address : InternetAddress.parse(addresses)) {
+        address.validate();
       }
       return addresses.contains("@") ? null : advice;
     } catch (AddressException unused) {
@@ -69,7 +69,7 @@ final class Mail {
     boolean isTls = url.getScheme().equals("smtps") || Urls.port(url) == 465;
     Session session = session(to, host, isTls, timeout);
     String secret = requireNonNullElse(to.secret(), "");
-    boolean isTaken = false;
+    boolean isAccepted = false;
     try (Transport server = session.getTransport("smtp")) {
       var mail = new MimeMessage(session);
       mail.setFrom(to.from());
@@ -88,34 +88,35 @@ final class Mail {
           message.recipient() == null
               ? mail.getAllRecipients()
               : InternetAddress.parse(message.recipient()));
-      isTaken = true;
+      isAccepted = true;
       return null;
     } catch (MessagingException e) {
-      if (isTaken) {
+      if (isAccepted) {
         LOG.debug("{} accepted the e-mail, and closed the connection before QUIT", url, e);
         return null;
       }
-      if (e instanceof SendFailedException some
-          && some.getValidSentAddresses() != null
-          && some.getValidSentAddresses().length > 0) {
-        List<String> refused = plain(some.getInvalidAddresses());
-        List<String> later = plain(some.getValidUnsentAddresses());
+      if (e instanceof SendFailedException partialFailure
+          && partialFailure.getValidSentAddresses() != null
+          && partialFailure.getValidSentAddresses().length > 0) {
+        List<String> refused = plain(partialFailure.getInvalidAddresses());
+        List<String> later = plain(partialFailure.getValidUnsentAddresses());
         return new Notification.Partial(
             url + " has refused " + Toolkit.oneLine(replies(e)), refused, later);
       }
-      String said = explain(e, timeout);
+      String explanation = explain(e, timeout);
       throw failure(
           e,
           url
               + " did not accept the e-mail: "
-              + Toolkit.oneLine(secret.isEmpty() ? said : said.replace(secret, "(secret)")));
+              + Toolkit.oneLine(
+                  secret.isEmpty() ? explanation : explanation.replace(secret, "(secret)")));
     }
   }
 
   private static List<String> plain(Address @Nullable [] addresses) {
     return Stream.ofNullable(addresses)
         .flatMap(Stream::of)
-        .map(one -> ((InternetAddress) one).getAddress())
+        .map(address -> ((InternetAddress) address).getAddress())
         .toList();
   }
 
@@ -123,7 +124,9 @@ final class Mail {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .filter(SMTPAddressFailedException.class::isInstance)
         .map(SMTPAddressFailedException.class::cast)
-        .map(one -> one.getAddress() + " (" + String.valueOf(one.getMessage()).strip() + ")")
+        .map(
+            refusal ->
+                refusal.getAddress() + " (" + String.valueOf(refusal.getMessage()).strip() + ")")
         .collect(Collectors.joining(", "));
   }
 
@@ -174,7 +177,7 @@ final class Mail {
   }
 
   /// Each address has a reply of its own. If one of them is temporary, so is the failure.
-  static IOException failure(MessagingException failure, String why) {
+  static IOException failure(MessagingException failure, String reason) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .map(cause -> REPLY.matcher(String.valueOf(cause.getMessage())))
         .filter(Matcher::lookingAt)
@@ -183,7 +186,7 @@ final class Mail {
         .<IOException>map(
             code ->
                 NotificationException.ofSmtp(
-                    code, failure instanceof AuthenticationFailedException, why))
-        .orElseGet(() -> new IOException(why, failure));
+                    code, failure instanceof AuthenticationFailedException, reason))
+        .orElseGet(() -> new IOException(reason, failure));
   }
 }

@@ -182,16 +182,16 @@ final class NotificationQueue {
   private void onAnswer(Line line, Attempt attempt, Answer answer) {
     if (line.delivery.onAnswer(attempt, answer)) {
       finished.addAll(attempt.items());
-      if (answer instanceof Answer.Refused(String why)) {
-        attempt.items().forEach(item -> onDropped(item.sentence(), why));
+      if (answer instanceof Answer.Refused(String reason)) {
+        attempt.items().forEach(item -> onDropped(item.sentence(), reason));
       }
     }
   }
 
-  private void onDropped(Waiting sentence, String why) {
+  private void onDropped(Waiting sentence, String reason) {
     dropped.incrementAndGet();
     LOG.warn(
-        "The channel {} missed the notification '{}': {}", sentence.channel, sentence.text, why);
+        "The channel {} missed the notification '{}': {}", sentence.channel, sentence.text, reason);
   }
 
   /// @param named the channels that alarms name, which may not exist
@@ -323,7 +323,7 @@ final class NotificationQueue {
         (name, line) ->
             Optional.ofNullable(line.delivery.problem())
                 .or(() -> Optional.ofNullable(line.refusal))
-                .ifPresent(why -> found.put(line.name, why)));
+                .ifPresent(reason -> found.put(line.name, reason)));
     return store.leads() ? found : Map.of();
   }
 }

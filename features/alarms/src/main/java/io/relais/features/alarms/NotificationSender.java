@@ -70,25 +70,26 @@ final class NotificationSender {
     Object body = message.body();
     String hidden = message.hidden();
     try (var requests = new Requests(endpoint, Channels.tls(channel))) {
-      Requests.Answer answer =
+      Requests.Answer response =
           body instanceof String text
               ? requests.post(endpoint.url(), "text/plain; charset=utf-8", text.getBytes(UTF_8))
               : requests.post(
                   endpoint.url(), "application/json", Json.MAPPER.writeValueAsBytes(body));
-      if (!answer.isSuccess()) {
+      if (!response.isSuccess()) {
         // Telegram has a description, and Slack answers with one word.
-        String more =
-            answer
+        String detail =
+            response
                 .json()
                 .path("description")
-                .asString(answer.body().matches("\\w{1,60}") ? answer.body() : "");
-        String said =
-            requests.describe(answer) + (more.isEmpty() ? "" : " (" + requests.quote(more) + ")");
-        long ofTelegram = answer.json().at("/parameters/retry_after").asLong(0);
+                .asString(response.body().matches("\\w{1,60}") ? response.body() : "");
+        String reason =
+            requests.describe(response)
+                + (detail.isEmpty() ? "" : " (" + requests.quote(detail) + ")");
+        long retryAfterSeconds = response.json().at("/parameters/retry_after").asLong(0);
         throw NotificationException.ofHttp(
-            answer.status(),
-            ofTelegram > 0 ? Duration.ofSeconds(ofTelegram) : answer.pause(),
-            hidden.length() < 8 ? said : said.replace(hidden, "(secret)"));
+            response.status(),
+            retryAfterSeconds > 0 ? Duration.ofSeconds(retryAfterSeconds) : response.pause(),
+            hidden.length() < 8 ? reason : reason.replace(hidden, "(secret)"));
       }
     }
   }

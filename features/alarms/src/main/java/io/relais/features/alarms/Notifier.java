@@ -79,9 +79,9 @@ final class Notifier implements Worker.Task {
   boolean see(List<Alarm> active, Map<String, Trouble.Origin> origins) {
     activeKeys = active.stream().map(Incidents::key).collect(Collectors.toSet());
     for (Alarm alarm : active) {
-      boolean isOfValue = ON_VALUES.contains(alarm.name());
-      Trouble.Origin origin = isOfValue ? origins.get(alarm.subject()) : null;
-      if ((origin != null || !isOfValue) && unseen.size() < Alarms.SUBJECTS_MAX) {
+      boolean isValueAlarm = ON_VALUES.contains(alarm.name());
+      Trouble.Origin origin = isValueAlarm ? origins.get(alarm.subject()) : null;
+      if ((origin != null || !isValueAlarm) && unseen.size() < Alarms.SUBJECTS_MAX) {
         unseen.put(Incidents.key(alarm), new Active(alarm, origin));
       }
     }
@@ -126,9 +126,9 @@ final class Notifier implements Worker.Task {
     try {
       incidents.open.all().forEach((key, incident) -> endIfOver(key, incident, all));
       unseen.forEach(
-          (key, one) -> {
-            raise(key, one, all);
-            unseen.remove(key, one);
+          (key, active) -> {
+            raise(key, active, all);
+            unseen.remove(key, active);
           });
     } finally {
       queue.send(all, named());
@@ -139,11 +139,11 @@ final class Notifier implements Worker.Task {
     Trouble.Origin origin = active.origin;
     Notice notice = notice(active.alarm, origin, all);
     Incident before = incidents.open.get(key);
-    Set<String> told = new TreeSet<>(before == null ? Set.of() : before.told());
+    Set<String> notified = new TreeSet<>(before == null ? Set.of() : before.told());
     for (String channel : notice.channels) {
       if (queue.withdrawEnd(channel, key)) {
-        told.add(channel); // for its people, it has never ended
-      } else if (incidents.mutedUntil(key) == null && told.add(channel)) {
+        notified.add(channel); // for its people, it has never ended
+      } else if (incidents.mutedUntil(key) == null && notified.add(channel)) {
         boolean isUrgent = origin != null || active.alarm.severity() == AlarmSeverity.CRITICAL;
         queue.add(
             channel,
@@ -155,26 +155,27 @@ final class Notifier implements Worker.Task {
     }
     // The title of an alarm about Relais names the node that raised it first.
     String title = before != null && origin == null ? before.title() : notice.title;
-    var incident = new Incident(title, origin, notice.watch, told);
+    var incident = new Incident(title, origin, notice.watch, notified);
     if (!incident.equals(before)) {
       incidents.open.put(key, incident);
     }
   }
 
-  private String sentence(String key, Alarm alarm, Notice notice, AlarmFormatter words) {
-    String finding = notice.watch == null ? alarm.message() : words.finding(alarm, notice.watch);
+  private String sentence(String key, Alarm alarm, Notice notice, AlarmFormatter formatter) {
+    String finding =
+        notice.watch == null ? alarm.message() : formatter.finding(alarm, notice.watch);
     boolean isReturning = returns.pause(key, store.logTimeMillis()).isPositive();
-    return notice.title + ": " + finding + (isReturning ? " (" + words.returning() + ")" : "");
+    return notice.title + ": " + finding + (isReturning ? " (" + formatter.returning() + ")" : "");
   }
 
   private Notice notice(Alarm alarm, Trouble.@Nullable Origin origin, Map<String, Channel> all) {
     if (origin == null) {
-      List<String> wanted =
+      List<String> channelNames =
           all.entrySet().stream()
               .filter(channel -> Boolean.TRUE.equals(channel.getValue().nodeAlarms()))
               .map(Map.Entry::getKey)
               .toList();
-      return new Notice(wanted, AlarmFormatter.title(alarm), null);
+      return new Notice(channelNames, AlarmFormatter.title(alarm), null);
     }
     ValueConditions.Condition condition =
         find(origin).orElse(new ValueConditions.Condition(List.of(), null));

@@ -31,7 +31,7 @@ final class PluginWatch {
     this.alarms = alarms;
     this.own =
         plugins.plugins().all().stream()
-            .filter(one -> !one.isBuiltIn())
+            .filter(plugin -> !plugin.isBuiltIn())
             .map(PluginWatch::describe)
             .collect(Collectors.joining(", "));
     this.installed = nodes.define("plugins", Boolean.class, String.class, unused -> own);

@@ -34,10 +34,10 @@ final class RemoteAlarms {
   /// @param stored the active alarms of the other nodes in the store
   /// @param request queries some nodes, with a short timeout
   RemoteAlarms(
-      String ownNode,
+      String localNode,
       Supplier<List<Alarm>> stored,
       Function<Set<String>, NodeAnswers<Active>> request) {
-    this.ownNode = ownNode;
+    this.ownNode = localNode;
     this.stored = stored;
     this.request = request;
   }

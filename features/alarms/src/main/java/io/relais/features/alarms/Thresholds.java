@@ -61,27 +61,27 @@ final class Thresholds {
         limits.heapPercent());
   }
 
-  void onConnections(int open, int most) {
+  void onConnections(int open, int max) {
     percent(
         NodeAlarm.CONNECTIONS_HIGH.kind,
         "connections (limits.connections)",
         open,
-        most,
+        max,
         limits.connectionsPercent());
   }
 
-  /// @param most the value of 100 percent
-  private void percent(AlarmKind name, String of, double value, double most, int limit) {
-    if (limit == 0 || most <= 0) {
+  /// @param max the value of 100 percent
+  private void percent(AlarmKind name, String unit, double value, double max, int limit) {
+    if (limit == 0 || max <= 0) {
       return;
     }
-    double percent = 100 * value / most;
+    double percent = 100 * value / max;
     above(
         name,
         null,
         percent,
         limit,
-        () -> String.format(Locale.ROOT, "%.0f of %.0f %s, %.0f%%", value, most, of, percent));
+        () -> String.format(Locale.ROOT, "%.0f of %.0f %s, %.0f%%", value, max, unit, percent));
   }
 
   private void above(
@@ -132,12 +132,12 @@ final class Thresholds {
     alarms.keepOnly(NodeAlarm.DISK_NEARLY_FULL.kind, subjects);
   }
 
-  void onDiskUnreadable(Path folder, IOException why) {
+  void onDiskUnreadable(Path folder, IOException cause) {
     disk(
         true,
         false,
         0,
-        () -> "cannot read the free space on the disk of %s: %s".formatted(folder, why));
+        () -> "cannot read the free space on the disk of %s: %s".formatted(folder, cause));
   }
 
   private void disk(boolean bad, boolean good, double free, Supplier<String> message) {
@@ -173,17 +173,17 @@ final class Thresholds {
                 .formatted(millis));
   }
 
-  void onStored(long value, long most, String what, String limit) {
-    if (limits.storePercent() == 0 || most <= 0) {
+  void onStored(long value, long max, String unit, String limit) {
+    if (limits.storePercent() == 0 || max <= 0) {
       return;
     }
-    double percent = 100.0 * value / most;
+    double percent = 100.0 * value / max;
     above(
         NodeAlarm.STORE_NEARLY_FULL.kind,
         limit,
         percent,
         limits.storePercent(),
-        () -> "%d of %d %s (%s), %.0f%%".formatted(value, most, what, limit, percent));
+        () -> "%d of %d %s (%s), %.0f%%".formatted(value, max, unit, limit, percent));
   }
 
   void onCertificate(String subject, String owner, Instant from, Instant at, String advice) {
@@ -229,7 +229,9 @@ final class Thresholds {
     text.codePoints()
         .limit(QUOTED_CHARS_MAX)
         .mapToObj(Character::toString)
-        .map(one -> Topics.isPortable(one) ? one : escaped(one.codePointAt(0)))
+        .map(
+            character ->
+                Topics.isPortable(character) ? character : escaped(character.codePointAt(0)))
         .forEach(shown::append);
     return shown.append("'").toString();
   }
@@ -264,7 +266,11 @@ final class Thresholds {
   }
 
   private void rate(
-      AlarmKind name, RecentCount count, int limit, String what, Supplier<List<Cause>> sample) {
+      AlarmKind name,
+      RecentCount count,
+      int limit,
+      String description,
+      Supplier<List<Cause>> sample) {
     if (limit == 0) {
       return;
     }
@@ -274,7 +280,7 @@ final class Thresholds {
         good
             ? null
             : sample.get().stream()
-                .collect(Collectors.groupingBy(one -> one, Collectors.counting()))
+                .collect(Collectors.groupingBy(sampled -> sampled, Collectors.counting()))
                 .entrySet()
                 .stream()
                 .max(Map.Entry.comparingByValue())
@@ -289,7 +295,8 @@ final class Thresholds {
         rate,
         limit,
         () -> {
-          var text = new StringBuilder("%d %s in the last minute".formatted(count.growth(), what));
+          var text =
+              new StringBuilder("%d %s in the last minute".formatted(count.growth(), description));
           if (count.quietSeconds() >= QUIET_SECONDS) {
             text.append(", but none in the last %d s".formatted(count.quietSeconds()));
           }

@@ -48,11 +48,11 @@ class AlarmsTest {
   void a_feature_that_throws_keeps_its_alarms_and_the_others_get_theirs() {
     var first = AlarmKind.critical("first");
     var second = AlarmKind.critical("second");
-    var answers = new ArrayDeque<>(List.of(List.of(new Trouble(first, "a", "it fails"))));
+    var results = new ArrayDeque<>(List.of(List.of(new Trouble(first, "a", "it fails"))));
     List<Trouble> later = new ArrayList<>();
     List<AlarmSource> sources =
         List.of(
-            new AlarmSource(List.of(first), answers::remove),
+            new AlarmSource(List.of(first), results::remove),
             new AlarmSource(List.of(second), () -> later));
     var watch = new FeatureWatch(alarms, new ManualClock());
     watch.check(sources);

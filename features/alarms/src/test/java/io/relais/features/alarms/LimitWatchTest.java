@@ -16,7 +16,7 @@ class LimitWatchTest {
   private List<Trouble> after(int seconds, long dropped) {
     clock.advance(Duration.ofSeconds(seconds));
     return watch.troubles(
-        LimitWatch.ofKernel(one -> one == Counter.DROPPED_QUEUE_FULL ? dropped : 0));
+        LimitWatch.ofKernel(counter -> counter == Counter.DROPPED_QUEUE_FULL ? dropped : 0));
   }
 
   @Test

@@ -82,10 +82,10 @@ class NotificationQueueTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 9, 20})
-  void a_refused_text_takes_none_of_the_same_message_with_it(int place) {
+  void a_refused_text_takes_none_of_the_same_message_with_it(int position) {
     List<String> good = IntStream.range(0, 20).mapToObj(i -> "alarm " + i).toList();
     List<String> all = new ArrayList<>(good);
-    all.add(place, "spam");
+    all.add(position, "spam");
     all.forEach(this::add);
 
     pass(600);
@@ -136,8 +136,8 @@ class NotificationQueueTest {
 
   @ParameterizedTest
   @CsvSource({"429, 300, 300", "503, 120, 120", "429, 0, 60", "429, 999999999, 3600"})
-  void a_service_gets_the_pause_that_it_asks_for(int status, long asked, int seconds) {
-    failure = NotificationException.ofHttp(status, Duration.ofSeconds(asked), "later");
+  void a_service_gets_the_pause_that_it_asks_for(int status, long retryAfterSeconds, int seconds) {
+    failure = NotificationException.ofHttp(status, Duration.ofSeconds(retryAfterSeconds), "later");
     add("freezer");
     pass(seconds);
     assertThat(attempts).hasSize(1);
@@ -150,18 +150,18 @@ class NotificationQueueTest {
 
   @Test
   void a_corrected_channel_does_not_wait_for_a_server_that_hangs() {
-    List<Runnable> begun = new ArrayList<>();
+    List<Runnable> tasks = new ArrayList<>();
     queue =
         new NotificationQueue(
-            store, store.clock, (_, message) -> receive(message.text()), begun::add);
+            store, store.clock, (_, message) -> receive(message.text()), tasks::add);
     var wrong = new Channel("phone", Channel.Kind.MQTT, "", "b", null, "", "", false, false, null);
     add("freezer");
     queue.send(Map.of("phone", wrong), Set.of());
 
     pass(1);
-    begun.forEach(Runnable::run);
+    tasks.forEach(Runnable::run);
 
-    assertThat(begun).hasSize(2);
+    assertThat(tasks).hasSize(2);
     assertThat(arrived).containsExactly("freezer");
   }
 

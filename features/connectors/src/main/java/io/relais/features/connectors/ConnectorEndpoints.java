@@ -81,7 +81,7 @@ record ConnectorEndpoints(
     // Some brokers allow a user only one connection, so a second one would end that of the bridge.
     var id = new Connector.Id(Connector.Kind.BRIDGE, call.path("name"));
     boolean isConnected =
-        connectors.all().stream().anyMatch(one -> one.id().equals(id) && one.connected());
+        connectors.all().stream().anyMatch(status -> status.id().equals(id) && status.connected());
     return Probe.timed(clock, () -> isConnected ? "The bridge is connected" : bridge.test());
   }
 
@@ -89,24 +89,27 @@ record ConnectorEndpoints(
       Connector.Kind kind, String section, Map<String, KeptSession> sessions) {
     return new Items<>(
         connectors.all().stream()
-            .filter(one -> one.id().kind() == kind)
-            .map(one -> state(one, section, sessions.get(Broker.BRIDGE_PREFIX + one.id().name())))
+            .filter(status -> status.id().kind() == kind)
+            .map(
+                status ->
+                    state(status, section, sessions.get(Broker.BRIDGE_PREFIX + status.id().name())))
             .toList(),
         null);
   }
 
-  private ConnectorState state(ConnectorStatus one, String section, @Nullable KeptSession session) {
-    LastError error = one.lastError();
+  private ConnectorState state(
+      ConnectorStatus status, String section, @Nullable KeptSession session) {
+    LastError error = status.lastError();
     return new ConnectorState(
-        one.id().name(),
-        one.type(),
-        one.address(),
-        configuration.setElsewhere(section + one.id().name()),
-        one.connected(),
-        one.problem() != null,
-        one.received(),
-        one.sent(),
-        one.rejected(),
+        status.id().name(),
+        status.type(),
+        status.address(),
+        configuration.setElsewhere(section + status.id().name()),
+        status.connected(),
+        status.problem() != null,
+        status.received(),
+        status.sent(),
+        status.rejected(),
         session == null ? 0 : session.queuedMessages(),
         error == null ? null : error.message(),
         error == null ? null : error.at(),

@@ -104,14 +104,14 @@ public final class ConnectorsFeature implements Feature, EntryTester {
     configuration
         .bridges()
         .forEach(
-            (name, keys) ->
-                all.put(new Connector.Id(Connector.Kind.BRIDGE, name), keys.connector()));
+            (name, settings) ->
+                all.put(new Connector.Id(Connector.Kind.BRIDGE, name), settings.connector()));
     configuration
         .telemetry()
         .sources()
         .forEach(
-            (name, keys) ->
-                all.put(new Connector.Id(Connector.Kind.SOURCE, name), source(keys, plugins)));
+            (name, settings) ->
+                all.put(new Connector.Id(Connector.Kind.SOURCE, name), source(settings, plugins)));
     return all;
   }
 

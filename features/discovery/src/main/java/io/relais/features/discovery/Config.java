@@ -54,8 +54,8 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
       """
                   .strip()
                   .split("\\s+"))
-          .map(one -> one.split("=", 2))
-          .collect(Collectors.toUnmodifiableMap(one -> one[1], one -> one[0]));
+          .map(pair -> pair.split("=", 2))
+          .collect(Collectors.toUnmodifiableMap(parts -> parts[1], parts -> parts[0]));
 
   /// @throws IllegalArgumentException if it is no JSON object
   static Config of(String json) {
@@ -68,15 +68,15 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
     }
   }
 
-  static void require(boolean holds, String otherwise) {
-    if (!holds) {
+  static void require(boolean condition, String otherwise) {
+    if (!condition) {
       throw new IllegalArgumentException(otherwise);
     }
   }
 
   @Nullable Object get(String path) {
-    Object own = Trees.at(tree, path);
-    Object found = own == null ? Trees.at(tree, SHORT.get(path)) : own;
+    Object byFullKey = Trees.at(tree, path);
+    Object found = byFullKey == null ? Trees.at(tree, SHORT.get(path)) : byFullKey;
     return found == null && shared != null && SHARED.matcher(path).matches()
         ? shared.get(path)
         : found;
@@ -127,7 +127,7 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
   List<Config> list(String path) {
     Object value = get(path);
     return (value instanceof List<?> list ? list.stream() : Stream.ofNullable(value))
-        .map(one -> new Config(one, null))
+        .map(element -> new Config(element, null))
         .toList();
   }
 

@@ -72,8 +72,8 @@ final class CurrentValues {
   }
 
   /// Whether a result of this look has come from this message.
-  boolean hasNeeded(LastMessage heard) {
-    return needed.contains(heard.payload());
+  boolean hasNeeded(LastMessage message) {
+    return needed.contains(message.payload());
   }
 
   /// Why no message can give it a value; null: one can.
@@ -105,11 +105,11 @@ final class CurrentValues {
     }
   }
 
-  private String render(Template template, LastMessage heard) throws Unreadable {
-    TemplateInput input = inputs.get(heard.payload());
+  private String render(Template template, LastMessage message) throws Unreadable {
+    TemplateInput input = inputs.get(message.payload());
     if (input == null) {
-      input = TemplateInput.of(heard.payload(), heard.millis());
-      inputs.put(heard.payload(), input);
+      input = TemplateInput.of(message.payload(), message.millis());
+      inputs.put(message.payload(), input);
     }
     return input.render(template);
   }
@@ -126,10 +126,10 @@ final class CurrentValues {
       // The value from the start of a Tasmota only counts until its first report.
       if (!source.isDiscoveryMessage()
           || (found.heard == null && messages.get(entity.topic()) == null)) {
-        Reading own = of(entity, source);
+        Reading reading = of(entity, source);
         found =
-            own.millis() > found.millis() || (found.heard == null && found.problem == null)
-                ? own
+            reading.millis() > found.millis() || (found.heard == null && found.problem == null)
+                ? reading
                 : found;
       }
     }
@@ -141,27 +141,27 @@ final class CurrentValues {
 
   private Reading of(Entity entity, ValueSource source) {
     String problem = null;
-    for (LastMessage heard : heard(source)) {
+    for (LastMessage message : heard(source)) {
       try {
-        String text = render(template(source), heard);
+        String text = render(template(source), message);
         List<String> states = entity.offAndOn();
         if (states.stream().anyMatch(text::equalsIgnoreCase)) {
           return new Reading(
               JSON.booleanNode(text.equalsIgnoreCase(states.getLast())),
               null,
               source.topic(),
-              heard);
+              message);
         }
         if (Quantities.isNoValue(text)) {
           return new Reading(
               null,
               "The device reports " + (text.equals("None") ? "null" : text) + ".",
               source.topic(),
-              heard);
+              message);
         }
         // A lock can also be jammed, or moving.
         if (!text.isEmpty() && (states.isEmpty() || entity.deviceClass().equals("lock"))) {
-          return new Reading(converted(entity, text), null, source.topic(), heard);
+          return new Reading(converted(entity, text), null, source.topic(), message);
         }
         problem =
             requireNonNullElse(
@@ -172,7 +172,7 @@ final class CurrentValues {
                         + Entity.label(text)
                         + "' matches neither the on payload nor the off payload.");
       } catch (Unreadable e) {
-        return new Reading(null, e.getMessage(), source.topic(), heard);
+        return new Reading(null, e.getMessage(), source.topic(), message);
       }
     }
     return new Reading(null, problem, source.topic(), null);
@@ -197,14 +197,16 @@ final class CurrentValues {
   /// What its availability topics say. What cannot be read never counts as online.
   Verdict of(Liveness liveness) {
     List<Verdict> all =
-        liveness.signals().stream().map(one -> verdicts.computeIfAbsent(one, this::of)).toList();
+        liveness.signals().stream()
+            .map(signal -> verdicts.computeIfAbsent(signal, this::of))
+            .toList();
     return switch (liveness.mode()) {
       case ANY -> first(all, ONLINE, UNKNOWN, OFFLINE);
       case ALL -> first(all, OFFLINE, UNKNOWN, ASLEEP, ONLINE);
       case LATEST -> {
         long newest = all.stream().mapToLong(Verdict::millis).max().orElse(0);
         yield first(
-            all.stream().filter(one -> one.millis == newest || one.millis < 0).toList(),
+            all.stream().filter(verdict -> verdict.millis == newest || verdict.millis < 0).toList(),
             OFFLINE,
             UNKNOWN,
             ONLINE);
@@ -214,7 +216,7 @@ final class CurrentValues {
 
   static Verdict first(List<Verdict> all, Availability... order) {
     return Stream.of(order)
-        .flatMap(wanted -> all.stream().filter(one -> one.availability == wanted))
+        .flatMap(candidate -> all.stream().filter(verdict -> verdict.availability == candidate))
         .findFirst()
         .orElse(new Verdict(UNKNOWN, 0, null));
   }
@@ -223,20 +225,20 @@ final class CurrentValues {
     String where = "The availability topic " + Entity.label(signal.source().topic());
     try {
       Template template = template(signal.source());
-      for (LastMessage heard : heard(signal.source())) {
-        String text = render(template, heard);
+      for (LastMessage message : heard(signal.source())) {
+        String text = render(template, message);
         // Only a JSON object can be about something else.
-        if (!text.isEmpty() || !heard.text().startsWith("{")) {
-          needed.add(heard.payload());
+        if (!text.isEmpty() || !message.text().startsWith("{")) {
+          needed.add(message.payload());
           Availability meant = signal.meanings().get(text);
           return meant != null
-              ? new Verdict(meant, heard.millis(), null)
+              ? new Verdict(meant, message.millis(), null)
               : new Verdict(
                   UNKNOWN,
-                  heard.millis(),
+                  message.millis(),
                   where
                       + " reports '"
-                      + Entity.label(text.isEmpty() ? heard.text() : text)
+                      + Entity.label(text.isEmpty() ? message.text() : text)
                       + "', which means neither online nor offline.");
         }
       }

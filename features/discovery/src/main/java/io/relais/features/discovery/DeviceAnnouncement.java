@@ -33,25 +33,25 @@ record DeviceAnnouncement(
         first(parts, DeviceAnnouncement::name, id.substring(id.indexOf(':') + 1)),
         first(parts, DeviceAnnouncement::model, ""),
         first(parts, DeviceAnnouncement::room, ""),
-        parts.stream().flatMap(one -> one.configs.stream()).distinct().toList(),
+        parts.stream().flatMap(part -> part.configs.stream()).distinct().toList(),
         toldApart(
             parts.stream()
-                .flatMap(one -> one.entities.stream())
+                .flatMap(part -> part.entities.stream())
                 .sorted(Entity.MOST_TELLING_FIRST)
                 .limit(ENTITIES_MAX)
                 .toList()),
         parts.stream()
-            .flatMap(one -> one.availability.stream())
-            .filter(one -> !one.signals().isEmpty())
+            .flatMap(part -> part.availability.stream())
+            .filter(liveness -> !liveness.signals().isEmpty())
             .distinct()
             .limit(ENTITIES_MAX)
             .toList(),
         parts.stream()
             .flatMap(
-                one ->
+                part ->
                     Stream.concat(
-                        one.commandTopics.stream(),
-                        one.entities.stream()
+                        part.commandTopics.stream(),
+                        part.entities.stream()
                             .flatMap(entity -> entity.commands().stream())
                             .map(DeviceCommand::topic)))
             .distinct()
@@ -68,13 +68,13 @@ record DeviceAnnouncement(
         }
       }
     }
-    return all.stream().map(one -> renamed.getOrDefault(one.id(), one)).toList();
+    return all.stream().map(entity -> renamed.getOrDefault(entity.id(), entity)).toList();
   }
 
   private static String first(
       List<DeviceAnnouncement> parts, Function<DeviceAnnouncement, String> text, String otherwise) {
     return Entity.label(
-        parts.stream().map(text).filter(one -> !one.isBlank()).findFirst().orElse(otherwise));
+        parts.stream().map(text).filter(value -> !value.isBlank()).findFirst().orElse(otherwise));
   }
 
   Stream<String> stateTopics() {

@@ -108,7 +108,7 @@ final class DeviceChoices {
     putList(
         "patterns",
         patterns,
-        one -> one.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
+        pattern -> pattern.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
   }
 
   /// The filters below which values get a history by themselves.
@@ -140,12 +140,12 @@ final class DeviceChoices {
     }
     var check = new FieldCheck();
     for (int i = 0; i < list.size(); i++) {
-      String one = list.get(i);
+      String entry = list.get(i);
       check.none(
           name + "[" + i + "]",
-          one == null || !Rule.isName(one)
+          entry == null || !Rule.isName(entry)
               ? "must be a single line of 1 to 200 characters"
-              : problem.apply(one));
+              : problem.apply(entry));
     }
     check.throwIfAny();
     lists.put(name, list.stream().distinct().toArray(String[]::new));
@@ -158,9 +158,11 @@ final class DeviceChoices {
   /// Notes that a new rule is that of a device, and forgets the rules that are deleted.
   void own(String rule, DeviceAnnouncement device, boolean isAutomatic) {
     Set<String> names = dataRules.get().stream().map(Rule::name).collect(Collectors.toSet());
-    for (DocumentCollection<?> one : List.of(owners, automatic)) {
-      one.dropAll(
-          one.ids().stream().filter(name -> name.equals(rule) || !names.contains(name)).toList());
+    for (DocumentCollection<?> collection : List.of(owners, automatic)) {
+      collection.dropAll(
+          collection.ids().stream()
+              .filter(name -> name.equals(rule) || !names.contains(name))
+              .toList());
     }
     if (isAutomatic) {
       automatic.put(rule, true);
@@ -193,12 +195,12 @@ final class DeviceChoices {
       Optional.ofNullable(tile.device() == null ? byRule.get(tile.measurement()) : tile.device())
           .ifPresent(used::add);
     }
-    Set<String> kept = new HashSet<>();
+    Set<String> retained = new HashSet<>();
     for (Rule rule : dataRules.get()) {
       Optional.ofNullable(byRule.get(rule.name()))
-          .ifPresent((isAutomatic(rule.name()) && rule.alarms().isEmpty() ? kept : used)::add);
+          .ifPresent((isAutomatic(rule.name()) && rule.alarms().isEmpty() ? retained : used)::add);
     }
-    kept.addAll(used);
-    return new Selection(used, kept, ignored());
+    retained.addAll(used);
+    return new Selection(used, retained, ignored());
   }
 }

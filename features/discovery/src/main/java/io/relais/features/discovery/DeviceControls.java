@@ -48,11 +48,11 @@ final class DeviceControls {
         fingerprint.equals(choices.of(device).confirmed().get(entity.id())),
         entity.commands().stream()
             .flatMap(
-                one ->
+                command ->
                     discovery
                         .inventory()
                         .byCommandTopic()
-                        .getOrDefault(one.topic(), List.of())
+                        .getOrDefault(command.topic(), List.of())
                         .stream())
             .filter(other -> !other.id().equals(device.id()))
             .limit(SHARED_MAX)
@@ -63,8 +63,8 @@ final class DeviceControls {
 
   private List<DeviceControl.Sent> sent(List<DeviceCommand> commands, int level) throws Unreadable {
     List<DeviceControl.Sent> all = new ArrayList<>();
-    for (DeviceCommand one : commands) {
-      all.add(one.sent(level, clock.millis()));
+    for (DeviceCommand command : commands) {
+      all.add(command.sent(level, clock.millis()));
     }
     return all;
   }
@@ -76,31 +76,33 @@ final class DeviceControls {
       Consumer<List<DeviceControl.Sent>> audit) {
     Entity entity =
         device.entities().stream()
-            .filter(one -> one.id().equals(request.entity()) && !one.commands().isEmpty())
+            .filter(
+                candidate ->
+                    candidate.id().equals(request.entity()) && !candidate.commands().isEmpty())
             .findFirst()
             .orElseThrow(
                 () ->
                     ApiException.invalid(
                         "entity", "must be the ID of a controllable value of this device"));
     List<DeviceCommand> commands =
-        entity.commands().stream().filter(one -> one.action() == request.action()).toList();
+        entity.commands().stream().filter(command -> command.action() == request.action()).toList();
     int level = requireNonNullElse(request.level(), -1);
-    int least = entity.deviceClass().equals("brightness") ? 1 : 0;
+    int minLevel = entity.deviceClass().equals("brightness") ? 1 : 0;
     new FieldCheck()
         .require(
             !commands.isEmpty(),
             "action",
             "must be "
                 + entity.commands().stream()
-                    .map(one -> one.action().name().toLowerCase(Locale.ROOT))
+                    .map(command -> command.action().name().toLowerCase(Locale.ROOT))
                     .distinct()
                     .collect(Collectors.joining(" or ")))
         .require(
             request.action() == Action.LEVEL
-                ? level >= least && level <= 100
+                ? level >= minLevel && level <= 100
                 : request.level() == null,
             "level",
-            "must be " + least + " to 100 for the level action, and omitted otherwise")
+            "must be " + minLevel + " to 100 for the level action, and omitted otherwise")
         .throwIfAny();
     try {
       DeviceControl control = of(device, entity);
@@ -115,12 +117,15 @@ final class DeviceControls {
       List<DeviceControl.Sent> messages =
           sent(commands, request.action() == Action.LEVEL ? level : EXAMPLE_LEVEL);
       audit.accept(messages);
-      for (DeviceControl.Sent one : messages) {
+      for (DeviceControl.Sent message : messages) {
         var unused =
             BrokerAnswers.await(
                 taps.publish(
                     Message.of(
-                        one.topic(), one.payload().getBytes(UTF_8), one.qos(), one.retain())));
+                        message.topic(),
+                        message.payload().getBytes(UTF_8),
+                        message.qos(),
+                        message.retain())));
       }
       return messages;
     } catch (Unreadable e) {

@@ -76,18 +76,18 @@ record DeviceDestinations(
   /// Adds sinks to the rules of one device.
   void add(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     DeviceRules rules = choices.rules();
-    List<Rule> own = rules.exclusive(device.id());
-    if (own.isEmpty()) {
+    List<Rule> deviceRules = rules.exclusive(device.id());
+    if (deviceRules.isEmpty()) {
       throw ApiException.conflict(
           "%s has no data rule of its own. If a shared rule records it, add the sink to that rule"
               .formatted(choices.name(device)));
     }
-    for (Rule rule : own) {
+    for (Rule rule : deviceRules) {
       if (editor.isDeclared(rule.name()) && !rule.to().containsAll(sinks)) {
         throw ApiException.conflict(declaredProblem(rule));
       }
     }
-    change(call, rules, own, sinks, List.of());
+    change(call, rules, deviceRules, sinks, List.of());
   }
 
   private void change(

@@ -104,7 +104,7 @@ final class DeviceHistory implements Worker.Task {
       problem = null;
       return filters.isEmpty() ? Worker.UNTIL_WOKEN : PAUSE;
     }
-    Predicate<Entity> isBelow =
+    Predicate<Entity> isCovered =
         entity ->
             entity.recordable().stream()
                 .allMatch(
@@ -112,17 +112,17 @@ final class DeviceHistory implements Worker.Task {
                         filters.stream().anyMatch(filter -> Topics.covers(filter, source.topic())));
     DeviceRules rules = choices.rules();
     String failure = null;
-    int begun = 0;
+    int startedCount = 0;
     for (DeviceAnnouncement device : discovery.inventory().devices().values()) {
       List<RulePlan.Wanted> missing =
-          begun == DEVICES_A_STEP || choices.of(device).hidden()
+          startedCount == DEVICES_A_STEP || choices.of(device).hidden()
               ? List.of()
-              : plan(rules, device, isBelow);
+              : plan(rules, device, isCovered);
       try {
         if (!missing.isEmpty()) {
           put(null, device, missing, sinks(), true);
           rules = choices.rules();
-          begun++;
+          startedCount++;
         }
       } catch (ApiException e) {
         failures.incrementAndGet();
@@ -131,7 +131,7 @@ final class DeviceHistory implements Worker.Task {
       }
     }
     problem = failure;
-    return begun == DEVICES_A_STEP ? Duration.ofMillis(100) : PAUSE;
+    return startedCount == DEVICES_A_STEP ? Duration.ofMillis(100) : PAUSE;
   }
 
   private List<RulePlan.Wanted> plan(
@@ -140,7 +140,7 @@ final class DeviceHistory implements Worker.Task {
     return new RulePlan(
             rules,
             device,
-            isWanted.and(one -> values.whyUnreadable(one) == null),
+            isWanted.and(entity -> values.whyUnreadable(entity) == null),
             store.hasFormat(ClusterFormats.FOURTH))
         .missing(choices.name(device));
   }
@@ -177,12 +177,14 @@ final class DeviceHistory implements Worker.Task {
     for (String topic : topics) {
       Stream.ofNullable(discovery.messages.get(topic))
           .flatMap(last -> last.all().reversed().stream())
-          .dropWhile(one -> one.millis() < since || !values.hasNeeded(one))
-          .forEach(one -> found.add(Map.entry(topic, one)));
+          .dropWhile(message -> message.millis() < since || !values.hasNeeded(message))
+          .forEach(message -> found.add(Map.entry(topic, message)));
     }
     return found.stream()
-        .sorted(Comparator.comparingLong(one -> one.getValue().millis()))
-        .map(one -> Message.of(one.getKey().replace('+', '_'), one.getValue().payload(), 1, false))
+        .sorted(Comparator.comparingLong(entry -> entry.getValue().millis()))
+        .map(
+            entry ->
+                Message.of(entry.getKey().replace('+', '_'), entry.getValue().payload(), 1, false))
         .toList();
   }
 
@@ -192,8 +194,8 @@ final class DeviceHistory implements Worker.Task {
     DeviceRules rules = choices.rules();
     List<String> unusedRules =
         devices.stream()
-            .filter(one -> !used.contains(one.id()))
-            .flatMap(one -> rules.own(one).stream())
+            .filter(device -> !used.contains(device.id()))
+            .flatMap(device -> rules.own(device).stream())
             .map(Rule::name)
             .toList();
     recorder.drop(unusedRules);

@@ -90,7 +90,7 @@ final class DeviceOwnership implements Worker.Task {
 
   /// Deletes the rules of a device, and its alarms in shared rules, unless they are declared.
   void removeRules(Call call, DeviceBelongings device) {
-    Set<String> own =
+    Set<String> ruleNames =
         device.rules().stream()
             .filter(rule -> !rule.declared())
             .map(DataRule::name)
@@ -101,12 +101,12 @@ final class DeviceOwnership implements Worker.Task {
             .collect(groupingBy(RuleAlarm::rule, mapping(RuleAlarm::name, toSet())));
     for (Rule rule : choices.rules().all) {
       Set<String> alarmNames = alarmsByRule.get(rule.name());
-      if (own.contains(rule.name())) {
+      if (ruleNames.contains(rule.name())) {
         editor.delete(call, rule.name());
       } else if (alarmNames != null) {
         editor.deleteAlarms(call, rule, alarmNames);
       }
     }
-    choices.disown(List.copyOf(own));
+    choices.disown(List.copyOf(ruleNames));
   }
 }

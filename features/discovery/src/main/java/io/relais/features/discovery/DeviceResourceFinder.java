@@ -85,7 +85,7 @@ final class DeviceResourceFinder {
 
   DeviceBelongings of(String deviceId) {
     DeviceAnnouncement device = alarms.lastAnnouncement(deviceId);
-    List<Rule> own = rules.exclusive(deviceId);
+    List<Rule> exclusiveRules = rules.exclusive(deviceId);
     Map<String, List<Board.Tile>> byBoard = tilesByDevice.getOrDefault(deviceId, Map.of());
     String lastName = alarms.lastName(deviceId);
     String name =
@@ -95,7 +95,7 @@ final class DeviceResourceFinder {
                 .map(onBoard -> DeviceTiles.deviceNameIn(onBoard.getFirst()))
                 .filter(title -> !title.isEmpty())
                 .findFirst()
-                .orElse(own.isEmpty() ? deviceId : own.getFirst().name());
+                .orElse(exclusiveRules.isEmpty() ? deviceId : exclusiveRules.getFirst().name());
     return new DeviceBelongings(
         deviceId,
         name,
@@ -106,10 +106,10 @@ final class DeviceResourceFinder {
                     new BoardTiles(
                         board.getKey(), board.getValue().size(), tiles.isDeclared(board.getKey())))
             .toList(),
-        own.stream()
+        exclusiveRules.stream()
             .map(rule -> new DataRule(rule.name(), rule.to(), editor.isDeclared(rule.name())))
             .toList(),
-        alarmsOf(own, seriesOf(deviceId, device)));
+        alarmsOf(exclusiveRules, seriesOf(deviceId, device)));
   }
 
   private List<Selector> seriesOf(String deviceId, @Nullable DeviceAnnouncement device) {
@@ -120,9 +120,10 @@ final class DeviceResourceFinder {
     return ending == null ? List.of() : ending.series().stream().filter(series::isUnused).toList();
   }
 
-  private List<RuleAlarm> alarmsOf(List<Rule> own, List<Selector> selectors) {
+  private List<RuleAlarm> alarmsOf(List<Rule> exclusiveRules, List<Selector> selectors) {
     List<RuleAlarm> found = new ArrayList<>();
-    own.forEach(rule -> rule.alarms().forEach(alarm -> found.add(describe(rule, alarm))));
+    exclusiveRules.forEach(
+        rule -> rule.alarms().forEach(alarm -> found.add(describe(rule, alarm))));
     for (Selector selector : selectors) {
       Rule rule = rulesByName.get(selector.rule());
       if (rule != null) {

@@ -40,7 +40,7 @@ final class DeviceRules {
     all = rules;
     this.owners = owners;
     byOwner =
-        rules.stream().collect(Collectors.groupingBy(one -> owners.getOrDefault(one.name(), "")));
+        rules.stream().collect(Collectors.groupingBy(rule -> owners.getOrDefault(rule.name(), "")));
   }
 
   @Nullable String owner(String rule) {
@@ -69,7 +69,7 @@ final class DeviceRules {
         owner,
         id ->
             byOwner.getOrDefault(id, List.of()).stream()
-                .filter(one -> one.to().contains(Rule.HISTORY))
+                .filter(rule -> rule.to().contains(Rule.HISTORY))
                 .map(Known::new)
                 .toList());
   }
@@ -77,37 +77,38 @@ final class DeviceRules {
   /// @return null if no rule stores it
   @Nullable Found find(DeviceAnnouncement device, Entity entity) {
     for (String owner : entity.sources().isEmpty() ? List.<String>of() : List.of(device.id(), "")) {
-      for (Known one : known(owner)) {
-        Rule.Mapping field = one.filter.matches(entity.topic()) ? current(one, entity) : null;
+      for (Known candidate : known(owner)) {
+        Rule.Mapping field =
+            candidate.filter.matches(entity.topic()) ? current(candidate, entity) : null;
         if (field != null) {
-          return found(one, field, entity, true);
+          return found(candidate, field, entity, true);
         }
       }
     }
-    for (Known one : entity.sources().isEmpty() ? List.<Known>of() : known(device.id())) {
+    for (Known candidate : entity.sources().isEmpty() ? List.<Known>of() : known(device.id())) {
       String name = fieldName(entity, new HashSet<>());
-      for (Rule.Mapping field : one.rule.fields()) {
+      for (Rule.Mapping field : candidate.rule.fields()) {
         if (field.name().equals(name)
-            && one.filter.matches(entity.topic())
+            && candidate.filter.matches(entity.topic())
             && (field.template() == null || field.from().equals(entity.topic()))) {
-          return found(one, field, entity, false);
+          return found(candidate, field, entity, false);
         }
       }
     }
     return null;
   }
 
-  private static Rule.@Nullable Mapping current(Known one, Entity entity) {
+  private static Rule.@Nullable Mapping current(Known candidate, Entity entity) {
     PlainPath plain =
-        one.rule.fields().stream().anyMatch(field -> field.template() == null)
+        candidate.rule.fields().stream().anyMatch(field -> field.template() == null)
                 && !entity.topic().contains("+")
             ? PlainPath.of(entity)
             : null;
     String from =
         plain == null
             ? null
-            : plain.from(one.filter.levelsOf(entity.topic()).getOrDefault("field", ""));
-    for (Rule.Mapping field : one.rule.fields()) {
+            : plain.from(candidate.filter.levelsOf(entity.topic()).getOrDefault("field", ""));
+    for (Rule.Mapping field : candidate.rule.fields()) {
       boolean reads =
           field.template() == null
               ? plain != null
@@ -131,23 +132,23 @@ final class DeviceRules {
             && field.map().getOrDefault(offAndOn.getLast(), 0.0) == 1;
   }
 
-  private static Found found(Known one, Rule.Mapping field, Entity entity, boolean isCurrent) {
+  private static Found found(Known match, Rule.Mapping field, Entity entity, boolean isCurrent) {
     List<String> tags =
-        one.filter.tags().stream()
+        match.filter.tags().stream()
             .map(
                 tag ->
                     tag
                         + ":"
-                        + one.filter.levelsOf(entity.topic()).getOrDefault(tag, entity.topic()))
+                        + match.filter.levelsOf(entity.topic()).getOrDefault(tag, entity.topic()))
             .toList();
-    return new Found(new StoredField(one.rule.name(), field.name(), tags), field, isCurrent);
+    return new Found(new StoredField(match.rule.name(), field.name(), tags), field, isCurrent);
   }
 
   /// Whether a rule reads none of its topics, as after it got another name.
   static boolean isDetached(Rule rule, DeviceAnnouncement device) {
     Set<String> topics = device.stateTopics().collect(Collectors.toSet());
     return rule.fields().stream()
-            .noneMatch(one -> one.template() != null && topics.contains(one.from()))
+            .noneMatch(field -> field.template() != null && topics.contains(field.from()))
         && topics.stream().noneMatch(NamedFilter.of(rule)::matches);
   }
 
@@ -178,20 +179,20 @@ final class DeviceRules {
   List<String> lost(DeviceAnnouncement device, Set<StoredField> announced) {
     Set<ValueSource> sources =
         device.entities().stream()
-            .flatMap(one -> one.sources().stream())
+            .flatMap(entity -> entity.sources().stream())
             .collect(Collectors.toSet());
     List<String> lost = new ArrayList<>();
     for (Rule rule : own(device)) {
       for (Rule.Mapping field : rule.fields()) {
         if (field.template() != null
             && (field.unit() != null
-                || rule.alarms().stream().anyMatch(one -> field.name().equals(one.field())))
+                || rule.alarms().stream().anyMatch(alarm -> field.name().equals(alarm.field())))
             && !announced.contains(new StoredField(rule.name(), field.name(), List.of()))
             && sources.stream()
                 .noneMatch(
-                    one ->
-                        one.topic().equals(field.from())
-                            && one.template().equals(field.template()))) {
+                    source ->
+                        source.topic().equals(field.from())
+                            && source.template().equals(field.template()))) {
           lost.add(field.name());
         }
       }

@@ -50,7 +50,7 @@ final class DeviceSeries {
     List<Selector> found = new ArrayList<>();
     rules
         .exclusive(device.id())
-        .forEach(own -> found.add(new Selector(own.name(), Map.of(), null)));
+        .forEach(rule -> found.add(new Selector(rule.name(), Map.of(), null)));
     for (SharedRule sharedRule : shared) {
       String name = sharedRule.rule.name();
       fieldsBySeries(sharedRule, device)

@@ -87,7 +87,10 @@ final class DeviceStates {
             UNKNOWN);
     boolean reportsItself = reportsItself(device, values);
     long expiresMillis =
-        device.entities().stream().mapToLong(one -> one.liveness().expiresMillis()).max().orElse(0);
+        device.entities().stream()
+            .mapToLong(entity -> entity.liveness().expiresMillis())
+            .max()
+            .orElse(0);
     Availability availability;
     if (hasExpired(device, values)) {
       availability = OFFLINE;
@@ -123,20 +126,20 @@ final class DeviceStates {
   /// A gateway that is online says nothing about the devices behind it.
   private boolean reportsItself(DeviceAnnouncement device, CurrentValues values) {
     Map<String, Long> users = discovery.inventory().topics();
-    Stream<String> own =
+    Stream<String> deviceTopics =
         device
             .availabilityTopics()
             .filter(
                 topic ->
                     users.getOrDefault(topic, 0L) == 1
                         || device.stateTopics().anyMatch(topic::equals));
-    return device.entities().isEmpty() || values.newest(own) != null;
+    return device.entities().isEmpty() || values.newest(deviceTopics) != null;
   }
 
   private boolean hasExpired(DeviceAnnouncement device, CurrentValues values) {
-    List<Entity> heard =
-        device.entities().stream().filter(one -> heardMillis(one, values) != 0).toList();
-    return !heard.isEmpty() && heard.stream().allMatch(one -> hasExpired(one, values));
+    List<Entity> reported =
+        device.entities().stream().filter(entity -> heardMillis(entity, values) != 0).toList();
+    return !reported.isEmpty() && reported.stream().allMatch(entity -> hasExpired(entity, values));
   }
 
   private boolean hasExpired(Entity entity, CurrentValues values) {
@@ -150,16 +153,16 @@ final class DeviceStates {
     return millis(values.newest(Stream.of(entity.topic())));
   }
 
-  OfEntity of(Entity entity, Availability ofDevice, CurrentValues values) {
+  OfEntity of(Entity entity, Availability deviceAvailability, CurrentValues values) {
     CurrentValues.Reading reading = values.of(entity);
     if (hasExpired(entity, values)) {
       return new OfEntity(ValueStatus.OFFLINE, null, reading.millis(), null);
     }
     Liveness liveness = entity.liveness();
     Availability availability =
-        ofDevice == ONLINE && !liveness.signals().isEmpty()
+        deviceAvailability == ONLINE && !liveness.signals().isEmpty()
             ? values.of(liveness).availability()
-            : ofDevice;
+            : deviceAvailability;
     JsonNode value =
         BooleanNode.TRUE.equals(reading.value())
                 && liveness.offMillis() > 0
@@ -236,7 +239,7 @@ final class DeviceStates {
     return millis != 0 && limit > 0 && logTimeMillis.getAsLong() - millis <= limit;
   }
 
-  private static long millis(@Nullable LastMessage heard) {
-    return heard == null ? 0 : heard.millis();
+  private static long millis(@Nullable LastMessage message) {
+    return message == null ? 0 : message.millis();
   }
 }

@@ -59,7 +59,8 @@ record DeviceViews(
     private final CurrentValues values = new CurrentValues(discovery.messages);
     private final Map<String, Summary> summaries = new HashMap<>(); // by device
     private final Map<String, List<Alarm.Watch>> alarms =
-        watches.get().stream().collect(Collectors.groupingBy(one -> one.series().measurement()));
+        watches.get().stream()
+            .collect(Collectors.groupingBy(watch -> watch.series().measurement()));
 
     private RequestView(@Nullable Caller caller) {
       withValues = caller != null && caller.maySee(Caller.PAYLOADS);
@@ -74,18 +75,20 @@ record DeviceViews(
       ValueStatus status = DeviceStates.status(state.availability());
       for (Entity entity : device.entities()) {
         DeviceRules.Found found = rules.find(device, entity);
-        DeviceStates.OfEntity own = states.of(entity, state.availability(), values);
-        entities.add(of(device, entity, own, found));
+        DeviceStates.OfEntity entityState = states.of(entity, state.availability(), values);
+        entities.add(of(device, entity, entityState, found));
         isDetached |= found != null && !found.isCurrent() && found.field().template() != null;
         boolean counts =
-            own.status() == ValueStatus.HAZARD
+            entityState.status() == ValueStatus.HAZARD
                 || (entity.category() == Entity.Category.MAIN
-                    && own.status().isTrouble()
-                    && own.millis() != 0);
+                    && entityState.status().isTrouble()
+                    && entityState.millis() != 0);
         // One value that is unavailable does not make its device so.
-        ValueStatus meant =
-            own.status() == ValueStatus.OFFLINE ? ValueStatus.MISSING : own.status();
-        status = counts && meant.compareTo(status) < 0 ? meant : status;
+        ValueStatus effectiveStatus =
+            entityState.status() == ValueStatus.OFFLINE
+                ? ValueStatus.MISSING
+                : entityState.status();
+        status = counts && effectiveStatus.compareTo(status) < 0 ? effectiveStatus : status;
       }
       String problem = state.problem();
       List<String> lost =
@@ -94,7 +97,7 @@ record DeviceViews(
               : rules.lost(
                   device,
                   entities.stream()
-                      .flatMap(one -> Stream.ofNullable(one.history()))
+                      .flatMap(entity -> Stream.ofNullable(entity.history()))
                       .collect(Collectors.toSet()));
       if (!lost.isEmpty()) {
         status = status.isTrouble() ? status : ValueStatus.MISSING;
@@ -163,9 +166,10 @@ record DeviceViews(
     private List<String> alarms(StoredField stored) {
       return alarms.getOrDefault(stored.measurement(), List.of()).stream()
           .filter(
-              one ->
-                  (one.series().field().isEmpty() || one.series().field().equals(stored.field()))
-                      && one.series().tags().containsAll(stored.tags()))
+              watch ->
+                  (watch.series().field().isEmpty()
+                          || watch.series().field().equals(stored.field()))
+                      && watch.series().tags().containsAll(stored.tags()))
           .map(Alarm.Watch::title)
           .toList();
     }
@@ -178,10 +182,10 @@ record DeviceViews(
       return device == null
           ? null
           : device.entities().stream()
-              .filter(one -> one.id().equals(tile.entity()))
-              .flatMap(one -> Stream.ofNullable(rules.find(device, one)))
+              .filter(entity -> entity.id().equals(tile.entity()))
+              .flatMap(entity -> Stream.ofNullable(rules.find(device, entity)))
               .map(DeviceRules.Found::stored)
-              .filter(one -> device.id().equals(rules.owner(one.measurement())))
+              .filter(stored -> device.id().equals(rules.owner(stored.measurement())))
               .findFirst()
               .orElse(null);
     }
@@ -232,9 +236,9 @@ record DeviceViews(
                   && (!entity.offAndOn().isEmpty() || (withValues && !entity.commands().isEmpty()));
       boolean isCutOff =
           !tile.measurement().isEmpty() && !shows(tile, found) && !state.status().isTrouble();
-      ValueStatus own = isCutOff ? ValueStatus.STALE : state.status();
+      ValueStatus status = isCutOff ? ValueStatus.STALE : state.status();
       return new BoardValues.Live(
-          summary.hasAlert && !own.isTrouble() ? ValueStatus.HAZARD : own,
+          summary.hasAlert && !status.isTrouble() ? ValueStatus.HAZARD : status,
           entity.deviceClass(),
           isLive ? state.value() : null,
           isCutOff ? null : instant(state.millis()),
@@ -252,8 +256,11 @@ record DeviceViews(
       Availability availability = states.of(device, values).availability();
       boolean hasAlert =
           device.entities().stream()
-              .filter(one -> one.category() != Entity.Category.MAIN && !one.offAndOn().isEmpty())
-              .anyMatch(one -> states.of(one, availability, values).status() == ValueStatus.HAZARD);
+              .filter(
+                  entity ->
+                      entity.category() != Entity.Category.MAIN && !entity.offAndOn().isEmpty())
+              .anyMatch(
+                  entity -> states.of(entity, availability, values).status() == ValueStatus.HAZARD);
       return new Summary(
           choices.name(device), availability, hasAlert, DeviceStates.hasLowBattery(device, values));
     }

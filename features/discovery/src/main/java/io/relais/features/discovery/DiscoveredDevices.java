@@ -61,14 +61,15 @@ final class DiscoveredDevices {
       Predicate<DeviceAnnouncement> isWanted, Order order) {
     Map<String, Integer> first = order == Order.TROUBLE ? ranks() : Map.of();
     NavigableMap<String, DeviceAnnouncement> all = new TreeMap<>();
-    for (DeviceAnnouncement one : discovery.inventory().devices().values()) {
-      if (isWanted.test(one)) {
-        String room = choices.room(one);
+    for (DeviceAnnouncement device : discovery.inventory().devices().values()) {
+      if (isWanted.test(device)) {
+        String room = choices.room(device);
         String group =
             order == Order.NAME
                 ? ""
-                : first.getOrDefault(one.id(), 6) + (room.isEmpty() ? "b" : "a" + room) + "\n";
-        all.put((group + choices.name(one)).toLowerCase(Locale.ROOT) + "\n" + one.id(), one);
+                : first.getOrDefault(device.id(), 6) + (room.isEmpty() ? "b" : "a" + room) + "\n";
+        all.put(
+            (group + choices.name(device)).toLowerCase(Locale.ROOT) + "\n" + device.id(), device);
       }
     }
     return all;
@@ -77,15 +78,16 @@ final class DiscoveredDevices {
   /// This reads all values, so with thousands of devices it is done less often.
   private synchronized Map<String, Integer> ranks() {
     if (ranking.tryStart()) {
-      long begun = clock.nanos();
-      DeviceViews.RequestView look = views.forCaller(null);
+      long startNanos = clock.nanos();
+      DeviceViews.RequestView view = views.forCaller(null);
       Set<String> used = choices.selection().used();
       ranks =
           discovery.inventory().devices().values().stream()
               .collect(
                   Collectors.toMap(
-                      DeviceAnnouncement::id, one -> rank(look.of(one), used.contains(one.id()))));
-      ranking.endAfter(Duration.ofNanos(10 * (clock.nanos() - begun)));
+                      DeviceAnnouncement::id,
+                      device -> rank(view.of(device), used.contains(device.id()))));
+      ranking.endAfter(Duration.ofNanos(10 * (clock.nanos() - startNanos)));
     }
     return ranks;
   }
@@ -94,7 +96,8 @@ final class DiscoveredDevices {
   private static int rank(DiscoveredDevice device, boolean isUsed) {
     ValueStatus status = requireNonNull(device.status());
     if (status == ValueStatus.HAZARD
-        || device.entities().stream().anyMatch(one -> !requireNonNull(one.alarms()).isEmpty())) {
+        || device.entities().stream()
+            .anyMatch(entity -> !requireNonNull(entity.alarms()).isEmpty())) {
       return 0;
     }
     if (!isUsed
@@ -108,7 +111,8 @@ final class DiscoveredDevices {
     if (isUsed || device.room() != null) {
       return 3;
     }
-    return device.entities().stream().anyMatch(one -> !one.minor() && one.updatedAt() != null)
+    return device.entities().stream()
+            .anyMatch(entity -> !entity.minor() && entity.updatedAt() != null)
         ? 4
         : 5;
   }
@@ -138,7 +142,7 @@ final class DiscoveredDevices {
     return new DiscoveryProblems(
         discovery.inventory().invalid().entrySet().stream()
             .limit(INVALID_MAX)
-            .map(one -> new DiscoveryProblems.Invalid(one.getKey(), one.getValue()))
+            .map(entry -> new DiscoveryProblems.Invalid(entry.getKey(), entry.getValue()))
             .toList(),
         discovery.isAtLimit());
   }
@@ -146,7 +150,7 @@ final class DiscoveredDevices {
   /// Deletes their discovery messages, and for Homie all that they have retained. Their alarms end.
   void remove(List<DeviceAnnouncement> devices) {
     Set<String> topics = new HashSet<>();
-    devices.forEach(one -> topics.addAll(one.configs()));
+    devices.forEach(device -> topics.addAll(device.configs()));
     List.copyOf(topics).stream()
         .filter(this::isHomieRoot)
         .forEach(
@@ -169,12 +173,12 @@ final class DiscoveredDevices {
   }
 
   private void remove(Set<String> topics) {
-    List<CompletableFuture<?>> answers = new ArrayList<>();
+    List<CompletableFuture<?>> pending = new ArrayList<>();
     for (Iterator<String> left = topics.iterator(); left.hasNext(); ) {
-      answers.add(discovery.remove(left.next()).thenApply(unused -> true));
-      if (answers.size() == REMOVED_AT_ONCE || !left.hasNext()) {
-        answers.forEach(BrokerAnswers::await);
-        answers.clear();
+      pending.add(discovery.remove(left.next()).thenApply(unused -> true));
+      if (pending.size() == REMOVED_AT_ONCE || !left.hasNext()) {
+        pending.forEach(BrokerAnswers::await);
+        pending.clear();
       }
     }
     discovery.onChosen(discovery.isAtLimit());

@@ -108,11 +108,11 @@ final class Discovery implements Worker.Task {
     saved = new SavedMessages(store, messages);
   }
 
-  /// @param onHeard asks for a [#step], on an event loop
+  /// @param onReceived asks for a [#step], on an event loop
   /// @param onRead runs when the devices may have changed
-  void listen(Runnable onHeard, Runnable onRead) {
+  void listen(Runnable onReceived, Runnable onRead) {
     this.onRead = onRead;
-    wake = onHeard;
+    wake = onReceived;
     topics.tappedFilters().forEach(filter -> taps.tap(filter, tap));
   }
 
@@ -120,7 +120,7 @@ final class Discovery implements Worker.Task {
     hear(message.topic(), LastMessage.of(message, store.logTimeMillis()));
   }
 
-  private void hear(String topic, LastMessage heard) {
+  private void hear(String topic, LastMessage message) {
     LastMessage before = messages.get(topic);
     boolean hasValues = inventory.topics().containsKey(topic);
     LastMessages.Share share =
@@ -128,10 +128,10 @@ final class Discovery implements Worker.Task {
             ? LastMessages.Share.IN_USE
             : hasValues ? LastMessages.Share.VALUE : LastMessages.Share.NEWCOMER;
     boolean isConfig = isConfig(topic);
-    boolean isKept = messages.put(topic, heard, share, hasValues && !isConfig);
+    boolean isKept = messages.put(topic, message, share, hasValues && !isConfig);
     if (isKept
         && isConfig
-        && (before == null || !Arrays.equals(before.payload(), heard.payload()))) {
+        && (before == null || !Arrays.equals(before.payload(), message.payload()))) {
       hasChanged.set(true);
     }
     if (!isKept && (isConfig || inventory.topics().containsKey(topic))) {
@@ -144,17 +144,17 @@ final class Discovery implements Worker.Task {
   }
 
   /// Ignored devices must not fill the room before the others are read.
-  private void hearStored(String topic, LastMessage heard) {
+  private void hearStored(String topic, LastMessage message) {
     boolean isIgnored =
         !selection.ignored().isEmpty()
             && isConfig(topic)
             && messages.get(topic) == null
             && !Inventory.of(
-                    topics, new TreeMap<>(Map.of(topic, heard.text())), List.of(topic), selection)
+                    topics, new TreeMap<>(Map.of(topic, message.text())), List.of(topic), selection)
                 .ignored()
                 .isEmpty();
     if (!isIgnored) {
-      hear(topic, heard);
+      hear(topic, message);
     }
   }
 
@@ -181,12 +181,13 @@ final class Discovery implements Worker.Task {
       return PAUSE_MIN;
     }
     hasHeard.set(false);
-    long begun = clock.nanos();
+    long startNanos = clock.nanos();
     boolean isIdle = turn() && messages.topics().isEmpty();
     // Leaves most of the time to others, however often the configs change.
     turns.endAfter(
         Duration.ofNanos(
-            Math.clamp(4 * (clock.nanos() - begun), PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos())));
+            Math.clamp(
+                4 * (clock.nanos() - startNanos), PAUSE_MIN.toNanos(), PAUSE_MAX.toNanos())));
     return isIdle ? Worker.UNTIL_WOKEN : PAUSE_MAX;
   }
 
@@ -244,16 +245,17 @@ final class Discovery implements Worker.Task {
     isFull = false;
     if (sweptMillis != 0) {
       messages.removeIf(
-          (topic, heard) ->
-              heard.millis() < sweptMillis && (heard.payload().length == 0 || !isWanted(topic)));
+          (topic, message) ->
+              message.millis() < sweptMillis
+                  && (message.payload().length == 0 || !isWanted(topic)));
     }
     Set<String> found = new HashSet<>();
     for (String filter : topics.configFilters()) {
       eachRetained(
           filter,
-          (topic, heard) -> {
+          (topic, message) -> {
             if (isConfig(topic)) {
-              hearStored(topic, heard);
+              hearStored(topic, message);
               found.add(topic);
             }
           });
@@ -264,14 +266,14 @@ final class Discovery implements Worker.Task {
             topic ->
                 eachRetained(
                     topic,
-                    (unused, heard) -> {
-                      hear(topic, heard);
+                    (unused, message) -> {
+                      hear(topic, message);
                       found.add(topic);
                     }));
     messages.removeIf(
-        (topic, heard) ->
-            heard.retained()
-                && heard.millis() < sweptMillis
+        (topic, message) ->
+            message.retained()
+                && message.millis() < sweptMillis
                 && isConfig(topic)
                 && !isFull
                 && !found.contains(topic));
@@ -280,12 +282,12 @@ final class Discovery implements Worker.Task {
   }
 
   /// Reads up to [#RETAINED_MAX] messages.
-  void eachRetained(String filter, BiConsumer<String, LastMessage> taker) {
+  void eachRetained(String filter, BiConsumer<String, LastMessage> consumer) {
     String after = null;
     for (int read = 0; read < RETAINED_MAX && (read == 0 || after != null); read += PAGE) {
       RetainedPage page = BrokerAnswers.await(taps.retained(filter, after, PAGE));
       for (int i = 0; i < page.messages().size(); i++) {
-        taker.accept(
+        consumer.accept(
             page.messages().get(i).topic(),
             LastMessage.of(page.messages().get(i), page.storedAtMillis()[i]));
       }
@@ -301,12 +303,12 @@ final class Discovery implements Worker.Task {
       inventory
           .devices()
           .values()
-          .forEach(one -> one.configs().forEach(topic -> ranks.put(topic, 0L)));
+          .forEach(device -> device.configs().forEach(topic -> ranks.put(topic, 0L)));
       for (String topic : messages.topics()) {
-        LastMessage heard = messages.get(topic);
-        if (heard != null && isConfig(topic)) {
-          payloads.put(topic, heard.text());
-          ranks.merge(topic, kept.contains(topic) ? -1 : heard.millis(), Math::min);
+        LastMessage message = messages.get(topic);
+        if (message != null && isConfig(topic)) {
+          payloads.put(topic, message.text());
+          ranks.merge(topic, kept.contains(topic) ? -1 : message.millis(), Math::min);
         }
       }
       selection = selections.get();
@@ -325,41 +327,41 @@ final class Discovery implements Worker.Task {
   }
 
   private void follow() {
-    Set<String> wanted = inventory.topics().keySet();
+    Set<String> desired = inventory.topics().keySet();
     tapped.forEach(
-        (topic, own) -> {
-          if (!wanted.contains(topic)) {
-            taps.untap(topic, own);
+        (topic, topicTap) -> {
+          if (!desired.contains(topic)) {
+            taps.untap(topic, topicTap);
           }
         });
-    tapped.keySet().retainAll(wanted);
+    tapped.keySet().retainAll(desired);
     Set<String> added =
-        wanted.stream().filter(topic -> !tapped.containsKey(topic)).collect(Collectors.toSet());
+        desired.stream().filter(topic -> !tapped.containsKey(topic)).collect(Collectors.toSet());
     if (added.isEmpty()) {
       return;
     }
     // A topic with + stands for all that it matches.
     for (String topic : added) {
-      Tap own = message -> hear(topic, LastMessage.of(message, store.logTimeMillis()));
-      tapped.put(topic, own);
-      taps.tap(topic, own);
+      Tap topicTap = message -> hear(topic, LastMessage.of(message, store.logTimeMillis()));
+      tapped.put(topic, topicTap);
+      taps.tap(topic, topicTap);
     }
-    added.forEach(topic -> eachRetained(topic, (unused, heard) -> hear(topic, heard)));
+    added.forEach(topic -> eachRetained(topic, (unused, message) -> hear(topic, message)));
     // A device sends its first values at once, before there is a tap for them.
     var silent = new TopicTree<String>();
     added.stream()
         .filter(topic -> messages.get(topic) == null)
         .forEach(topic -> silent.put(topic, topic));
     for (DeviceFacts client : clients.get()) {
-      for (DeviceFacts.Value one : client.values()) {
-        if (one.payloadBytes() == one.payload().length) {
+      for (DeviceFacts.Value value : client.values()) {
+        if (value.payloadBytes() == value.payload().length) {
           silent.match(
-              one.topic(),
+              value.topic(),
               topic ->
                   hear(
                       topic,
                       new LastMessage(
-                          one.payload(), one.millis(), client.clientId(), false, List.of())));
+                          value.payload(), value.millis(), client.clientId(), false, List.of())));
         }
       }
     }
@@ -369,10 +371,10 @@ final class Discovery implements Worker.Task {
   private void prune(long now) {
     Set<String> crowded = new HashSet<>();
     for (String topic : inventory.topics().keySet()) {
-      LastMessage heard = messages.get(topic);
-      if (heard != null
-          && heard.millis() >= prunedMillis
-          && heard.earlier().size() >= PRUNED_FROM) {
+      LastMessage message = messages.get(topic);
+      if (message != null
+          && message.millis() >= prunedMillis
+          && message.earlier().size() >= PRUNED_FROM) {
         crowded.add(topic);
       }
     }
@@ -389,7 +391,8 @@ final class Discovery implements Worker.Task {
     }
     crowded.forEach(
         topic ->
-            messages.removeEarlier(topic, one -> one.millis() < now && !values.hasNeeded(one)));
+            messages.removeEarlier(
+                topic, earlier -> earlier.millis() < now && !values.hasNeeded(earlier)));
   }
 
   /// Deletes the retained message of a topic, and forgets it.

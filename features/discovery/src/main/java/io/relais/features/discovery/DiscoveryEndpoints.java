@@ -184,25 +184,25 @@ final class DiscoveryEndpoints {
   }
 
   private Items<DiscoveredDevice> list(Call call) {
-    Predicate<String> holdsText = call.holding("filter");
+    Predicate<String> containsText = call.holding("filter");
     boolean onlyVisible = call.flag("visible");
     var all =
         devices.all(
             chosen(call)
                 .and(
-                    one ->
-                        !(onlyVisible && choices.of(one).hidden())
-                            && holdsText.test(
+                    device ->
+                        !(onlyVisible && choices.of(device).hidden())
+                            && containsText.test(
                                 String.join(
                                     " ",
-                                    one.name(),
-                                    one.model(),
-                                    choices.name(one),
-                                    choices.room(one)))),
+                                    device.name(),
+                                    device.model(),
+                                    choices.name(device),
+                                    choices.room(device)))),
             requireNonNullElse(
                 call.choice("order", DiscoveredDevices.Order.class), DiscoveredDevices.Order.NAME));
-    DeviceViews.RequestView look = views.forCaller(call.caller());
-    return Pages.of(all.navigableKeySet(), call, key -> look.of(requireNonNull(all.get(key))));
+    DeviceViews.RequestView view = views.forCaller(call.caller());
+    return Pages.of(all.navigableKeySet(), call, key -> view.of(requireNonNull(all.get(key))));
   }
 
   private Predicate<DeviceAnnouncement> chosen(Call call) {
@@ -210,7 +210,9 @@ final class DiscoveryEndpoints {
     Predicate<DeviceAnnouncement> fits =
         pattern == null ? unused -> true : devices.strangers(pattern);
     var values = new CurrentValues(views.discovery().messages);
-    return call.flag("ghosts") ? fits.and(one -> views.states().of(one, values).isGhost()) : fits;
+    return call.flag("ghosts")
+        ? fits.and(device -> views.states().of(device, values).isGhost())
+        : fits;
   }
 
   private DeviceAnnouncement device(Call call) {

@@ -37,7 +37,7 @@ public final class DiscoveryFeature implements Feature {
   private DiscoveryFeature(FeatureContext context) throws IOException {
     TelemetryFeature telemetry = context.require(new TelemetryFeature.Factory());
     Administration broker = context.broker();
-    AdminConfiguration keys = context.configuration().admin();
+    AdminConfiguration settings = context.configuration().admin();
     var choices = new DeviceChoices(context.documents(), telemetry::rules, telemetry::tiles);
     discovery =
         new Discovery(
@@ -47,14 +47,14 @@ public final class DiscoveryFeature implements Feature {
             choices::selection,
             broker.access()::tenancy,
             context.clock(),
-            keys.discoveryPrefix(),
+            settings.discoveryPrefix(),
             context.memoryBytes());
     var states =
         new DeviceStates(
             discovery,
             broker.store()::logTimeMillis,
             client -> broker.clients().nodeOf(client) != null,
-            keys.ghostAfter());
+            settings.ghostAfter());
     var alarms = new DeviceAlarms(context.documents(), discovery, choices, context.clock());
     var views =
         new DeviceViews(
@@ -76,7 +76,7 @@ public final class DiscoveryFeature implements Feature {
                 views,
                 ownership,
                 history,
-                keys.discoveryPrefix(),
+                settings.discoveryPrefix(),
                 context.api().audit())
             ::addTo);
     context.limits(history::limits);
@@ -84,7 +84,7 @@ public final class DiscoveryFeature implements Feature {
     worker = Worker.virtual("discovery", discovery);
     recording = Worker.virtual("discovery-history", history);
     owning = Worker.virtual("discovery-ownership", ownership);
-    if (keys.discovery() && context.hasAdmin()) {
+    if (settings.discovery() && context.hasAdmin()) {
       telemetry.showOnTiles(views::forCaller);
       broker.documentChanges().follow(DeviceChoices.DEVICES, () -> discovery.onChosen(false));
       broker.documentChanges().follow(DeviceChoices.LISTS, () -> discovery.onChosen(true));
@@ -131,7 +131,7 @@ public final class DiscoveryFeature implements Feature {
       StreamState stream = broker.store().streams().get(rule);
       if (stream != null) {
         messages.stream()
-            .map(one -> broker.submit(new Command.AddToStream(stream.id(), one)))
+            .map(message -> broker.submit(new Command.AddToStream(stream.id(), message)))
             .toList()
             .forEach(BrokerAnswers::await);
       }

@@ -39,8 +39,9 @@ record Entity(
 
   static final Comparator<Entity> MOST_TELLING_FIRST =
       Comparator.comparing(Entity::category)
-          .thenComparing(one -> one.offAndOn.isEmpty())
-          .thenComparingInt(one -> Math.floorMod(FIRST.indexOf(one.deviceClass), FIRST.size() + 1));
+          .thenComparing(entity -> entity.offAndOn.isEmpty())
+          .thenComparingInt(
+              entity -> Math.floorMod(FIRST.indexOf(entity.deviceClass), FIRST.size() + 1));
 
   enum Category {
     MAIN,
@@ -128,7 +129,9 @@ record Entity(
       return List.of();
     }
     return sources.stream()
-        .filter(one -> one.isFollowed() && Rule.isName(one.topic()) && !one.isDiscoveryMessage())
+        .filter(
+            source ->
+                source.isFollowed() && Rule.isName(source.topic()) && !source.isDiscoveryMessage())
         .toList();
   }
 }

@@ -21,7 +21,7 @@ final class HomeAssistant {
   /// @throws IllegalArgumentException with what is wrong
   static List<DeviceAnnouncement> read(String topic, List<String> levels, String payload) {
     Config.require(
-        levels.stream().allMatch(one -> one.matches("[\\w-]+")),
+        levels.stream().allMatch(level -> level.matches("[\\w-]+")),
         "Home Assistant allows only a to z, digits, _ and - in the levels of this topic");
     Config config = Config.of(payload);
     if (config.get("migrate_discovery") != null) {
@@ -38,15 +38,16 @@ final class HomeAssistant {
     config
         .members("components")
         .forEach(
-            (key, one) -> {
+            (key, component) -> {
               Config.require(
-                  one.get("platform") != null,
+                  component.get("platform") != null,
                   "The component '" + Entity.label(key) + "' has no platform");
               // The platform alone removes a component.
-              if (Trees.members(one.tree()).size() > 1
+              if (Trees.members(component.tree()).size() > 1
                   && parts.size() <= DeviceAnnouncement.ENTITIES_MAX) {
                 parts.add(
-                    new HomeAssistant(one.text("platform"), new Config(one.tree(), config))
+                    new HomeAssistant(
+                            component.text("platform"), new Config(component.tree(), config))
                         .part(topic, key));
               }
             });
@@ -57,7 +58,10 @@ final class HomeAssistant {
     var device = new Config(config.get("device"), null);
     String id =
         device.text("identifiers").isEmpty() || device.list("identifiers").isEmpty()
-            ? device.list("connections").stream().map(one -> one.text("1")).findFirst().orElse("")
+            ? device.list("connections").stream()
+                .map(connection -> connection.text("1"))
+                .findFirst()
+                .orElse("")
             : String.valueOf(device.list("identifiers").getFirst().tree());
     Config.require(
         device.tree() == null || !id.isEmpty(), "The device needs identifiers or connections");
@@ -93,7 +97,7 @@ final class HomeAssistant {
         config.text("availability_topic").isEmpty()
             ? config.list("availability").stream()
                 .limit(Liveness.SIGNALS_MAX + 1)
-                .map(one -> signal(one, "topic", "value_template"))
+                .map(entry -> signal(entry, "topic", "value_template"))
                 .toList()
             : List.of(signal(config, "availability_topic", "availability_template"));
     Config.require(
@@ -112,11 +116,12 @@ final class HomeAssistant {
         millis * config.number("off_delay", 0));
   }
 
-  private Liveness.Signal signal(Config of, String topicKey, String templateKey) {
+  private Liveness.Signal signal(Config signalConfig, String topicKey, String templateKey) {
     return Liveness.Signal.of(
-        new ValueSource(config.expanded(of.text(topicKey)), of.text(templateKey)),
-        of.payload("payload_available", "online"),
-        of.payload("payload_not_available", "offline"),
+        new ValueSource(
+            config.expanded(signalConfig.text(topicKey)), signalConfig.text(templateKey)),
+        signalConfig.payload("payload_available", "online"),
+        signalConfig.payload("payload_not_available", "offline"),
         Availability.OFFLINE);
   }
 }

@@ -50,7 +50,7 @@ final class HomeAssistantCommands {
     return light.isOn("brightness")
         || light.get("brightness_template") != null
         || light.list("supported_color_modes").stream()
-            .anyMatch(one -> !"onoff".equals(one.tree()));
+            .anyMatch(mode -> !"onoff".equals(mode.tree()));
   }
 
   private void addLight() {

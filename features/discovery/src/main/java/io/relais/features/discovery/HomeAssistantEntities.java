@@ -46,7 +46,7 @@ final class HomeAssistantEntities {
           "infrared" -> {}
       case "button", "scene" -> addState(Optional.empty());
       case "binary_sensor", "switch" -> addBinary(state);
-      case "siren" -> addBinary(power.map(one -> member(one, "state")));
+      case "siren" -> addBinary(power.map(source -> member(source, "state")));
       case "lock" ->
           addState(
               state,
@@ -58,7 +58,7 @@ final class HomeAssistantEntities {
           addCover(
               state
                   .filter(unused -> !config.isOn("reports_position"))
-                  .map(one -> member(one, "state")),
+                  .map(source -> member(source, "state")),
               state.filter(unused -> config.isOn("reports_position")));
       case "fan" -> {
         addBinary(power);
@@ -66,9 +66,9 @@ final class HomeAssistantEntities {
             "Speed",
             source("percentage_state_topic", "percentage_value_template")
                 .map(
-                    one ->
+                    source ->
                         percent(
-                            one,
+                            source,
                             config.number("speed_range_min", 1) - 1,
                             config.number("speed_range_max", 100))));
       }
@@ -86,7 +86,8 @@ final class HomeAssistantEntities {
       case "lawn_mower" -> addState(source("activity_state_topic", "activity_value_template"));
       case "device_tracker" ->
           addState(
-              state.map(one -> one.then(words("payload_", "home", "not_home") + ".get(v, v)")));
+              state.map(
+                  source -> source.then(words("payload_", "home", "not_home") + ".get(v, v)")));
       default -> addState(state);
     }
     return all;
@@ -113,8 +114,8 @@ final class HomeAssistantEntities {
     addLevel(
         "Brightness",
         brightness.map(
-            one ->
-                one.then(
+            source ->
+                source.then(
                     "min(100, (v | float * 100 / "
                         + config.number("brightness_scale", 255)
                         + ") | round)")));
@@ -123,26 +124,26 @@ final class HomeAssistantEntities {
   private void addCover(Optional<ValueSource> state, Optional<ValueSource> position) {
     Optional<ValueSource> percent =
         position.map(
-            one ->
+            source ->
                 percent(
-                    member(one, "position"),
+                    member(source, "position"),
                     config.number("position_closed", 0),
                     config.number("position_open", 100)));
     addState(
         state
             .map(
-                one ->
-                    one.then(
+                source ->
+                    source.then(
                         words("state_", "stopped", "open", "closed", "opening", "closing")
                             + ".get(v, '')"))
-            .or(() -> percent.map(one -> one.then("'closed' if v == '0' else 'open'"))));
+            .or(() -> percent.map(source -> source.then("'closed' if v == '0' else 'open'"))));
     addLevel("Position", percent);
   }
 
   /// A dictionary from the payloads of some states to their names.
   private String words(String prefix, String... states) {
     return Stream.of(states)
-        .map(one -> quoted(config.payload(prefix + one, one)) + ": " + quoted(one))
+        .map(state -> quoted(config.payload(prefix + state, state)) + ": " + quoted(state))
         .collect(Collectors.joining(", ", "{", "}"));
   }
 
@@ -158,18 +159,18 @@ final class HomeAssistantEntities {
 
   private Optional<ValueSource> inJson(String key) {
     return source("state_topic")
-        .map(one -> new ValueSource(one.topic(), "{{ value_json." + key + " }}"));
+        .map(source -> new ValueSource(source.topic(), "{{ value_json." + key + " }}"));
   }
 
   private Optional<ValueSource> source(String topicKey, String... templateKeys) {
     String template =
         Stream.of(templateKeys)
             .map(config::text)
-            .filter(one -> !one.isEmpty())
+            .filter(candidate -> !candidate.isEmpty())
             .findFirst()
             .orElse("");
     return Optional.of(config.topic(topicKey))
-        .filter(one -> !one.isEmpty())
+        .filter(topic -> !topic.isEmpty())
         .map(topic -> whileAvailable(new ValueSource(topic, template)));
   }
 
@@ -213,7 +214,7 @@ final class HomeAssistantEntities {
             category(),
             List.of(offAndOn),
             source.stream().toList(),
-            commands.stream().filter(one -> one.action() != Action.LEVEL).toList(),
+            commands.stream().filter(command -> command.action() != Action.LEVEL).toList(),
             liveness,
             config.text("name").isBlank() ? List.of(name) : List.of(),
             config.text("state_class")));
@@ -229,7 +230,7 @@ final class HomeAssistantEntities {
             category(),
             List.of(),
             source.stream().toList(),
-            commands.stream().filter(one -> one.action() == Action.LEVEL).toList(),
+            commands.stream().filter(command -> command.action() == Action.LEVEL).toList(),
             liveness,
             List.of(title)));
   }
@@ -256,13 +257,13 @@ final class HomeAssistantEntities {
   }
 
   private Entity.Category category() {
-    String said = config.text("entity_category");
-    if (said.equals("config")
+    String declared = config.text("entity_category");
+    if (declared.equals("config")
         || platform.matches("number|select|text")
         || name.equalsIgnoreCase("child lock")) {
       return Entity.Category.SETTING;
     }
-    return said.equals("diagnostic")
+    return declared.equals("diagnostic")
             || config.text("enabled_by_default").equalsIgnoreCase("false")
             || config
                 .text("device_class")

@@ -55,44 +55,47 @@ final class Homie {
   /// @throws IllegalArgumentException with what is wrong
   static DeviceAnnouncement read(String topic, SortedMap<String, String> payloads) {
     String base = topic.substring(0, topic.lastIndexOf('/') + 1);
-    SortedMap<String, String> own = payloads.subMap(base, base + Character.MAX_VALUE);
+    SortedMap<String, String> devicePayloads = payloads.subMap(base, base + Character.MAX_VALUE);
     List<Entity> entities = new ArrayList<>();
-    Config description = Config.of(own.getOrDefault(base + "$description", "{}"));
+    Config description = Config.of(devicePayloads.getOrDefault(base + "$description", "{}"));
     var state = new Liveness(new Liveness.Signal(new ValueSource(base + "$state", ""), STATES));
     description
         .members("nodes")
         .forEach(
-            (node, about) ->
-                about
+            (node, nodeConfig) ->
+                nodeConfig
                     .members("properties")
                     .forEach(
-                        (property, one) ->
+                        (property, propertyConfig) ->
                             entities.add(
                                 entity(
                                     base + node + "/" + property,
-                                    about.text("name"),
-                                    one::text,
+                                    nodeConfig.text("name"),
+                                    propertyConfig::text,
                                     state))));
-    list(own, base + "$nodes")
+    list(devicePayloads, base + "$nodes")
         .flatMap(
             node ->
-                list(own, base + node + "/$properties")
+                list(devicePayloads, base + node + "/$properties")
                     .map(property -> base + node + "/" + property))
         .limit(DeviceAnnouncement.ENTITIES_MAX + 1)
         .forEach(
-            at ->
+            propertyTopic ->
                 entities.add(
                     entity(
-                        at,
-                        own.getOrDefault(at.substring(0, at.lastIndexOf('/')) + "/$name", ""),
-                        key -> own.getOrDefault(at + "/$" + key, ""),
+                        propertyTopic,
+                        devicePayloads.getOrDefault(
+                            propertyTopic.substring(0, propertyTopic.lastIndexOf('/')) + "/$name",
+                            ""),
+                        key -> devicePayloads.getOrDefault(propertyTopic + "/$" + key, ""),
                         state)));
     return new DeviceAnnouncement(
         "homie:" + base.substring(PREFIX.length(), base.length() - 1),
-        Entity.label(own.getOrDefault(base + "$name", description.text("name"))),
-        Entity.label(own.getOrDefault(base + "$implementation", description.text("type"))),
+        Entity.label(devicePayloads.getOrDefault(base + "$name", description.text("name"))),
+        Entity.label(
+            devicePayloads.getOrDefault(base + "$implementation", description.text("type"))),
         "",
-        List.copyOf(own.keySet()),
+        List.copyOf(devicePayloads.keySet()),
         entities,
         List.of(state),
         List.of());
@@ -101,7 +104,7 @@ final class Homie {
   private static Stream<String> list(Map<String, String> payloads, String topic) {
     return Stream.of(payloads.getOrDefault(topic, "").split(","))
         .map(String::strip)
-        .filter(one -> !one.isEmpty())
+        .filter(item -> !item.isEmpty())
         .distinct();
   }
 

@@ -33,14 +33,14 @@ record Inventory(
   static final int DEVICES_MAX = 5_000;
   private static final int ENTITIES_MAX = 60_000;
 
-  static Inventory of(DiscoveryTopics where, SortedMap<String, String> payloads) {
-    return of(where, payloads, List.copyOf(payloads.keySet()), Selection.NONE);
+  static Inventory of(DiscoveryTopics discoveryTopics, SortedMap<String, String> payloads) {
+    return of(discoveryTopics, payloads, List.copyOf(payloads.keySet()), Selection.NONE);
   }
 
   /// @param payloads of discovery messages only
   /// @param order the topics of the payloads. At a limit, the last ones are left out
   static Inventory of(
-      DiscoveryTopics where,
+      DiscoveryTopics discoveryTopics,
       SortedMap<String, String> payloads,
       List<String> order,
       Selection selection) {
@@ -48,28 +48,28 @@ record Inventory(
     Map<Namespace, SortedMap<String, String>> byNamespace = new HashMap<>();
     payloads.forEach(
         (topic, payload) -> {
-          Namespace namespace = requireNonNull(where.namespaceOf(topic));
+          Namespace namespace = requireNonNull(discoveryTopics.namespaceOf(topic));
           byNamespace
               .computeIfAbsent(namespace, unused -> new TreeMap<>())
               .put(namespace.conventionTopic(topic), payload);
         });
     Set<String> ignored = new HashSet<>();
-    Set<String> strangers = new HashSet<>();
+    Set<String> ignoredIds = new HashSet<>();
     Map<String, List<DeviceAnnouncement>> parts = new HashMap<>();
     Map<String, String> invalid = new TreeMap<>();
     int entities = 0;
     boolean isCut = false;
     for (String topic : order) {
-      Namespace namespace = requireNonNull(where.namespaceOf(topic));
+      Namespace namespace = requireNonNull(discoveryTopics.namespaceOf(topic));
       try {
         List<DeviceAnnouncement> announced =
             read(
-                where,
+                discoveryTopics,
                 namespace.conventionTopic(topic),
                 requireNonNull(byNamespace.get(namespace)));
         for (DeviceAnnouncement part : announced.stream().map(namespace::apply).toList()) {
           if (selection.ignores(part)) {
-            strangers.add(part.id());
+            ignoredIds.add(part.id());
             ignored.addAll(part.configs());
           } else if (entities < ENTITIES_MAX
               && (parts.size() < DEVICES_MAX || parts.containsKey(part.id()))) {
@@ -83,7 +83,7 @@ record Inventory(
         invalid.put(topic, String.valueOf(e.getMessage()));
       }
     }
-    for (String id : strangers) {
+    for (String id : ignoredIds) {
       requireNonNullElse(parts.remove(id), List.<DeviceAnnouncement>of())
           .forEach(part -> ignored.addAll(part.configs()));
     }
@@ -93,17 +93,19 @@ record Inventory(
                 all ->
                     all.stream().mapToInt(part -> part.entities().size()).sum()
                         > DeviceAnnouncement.ENTITIES_MAX);
-    parts.values().forEach(all -> all.sort(Comparator.comparing(one -> one.configs().getFirst())));
+    parts
+        .values()
+        .forEach(all -> all.sort(Comparator.comparing(part -> part.configs().getFirst())));
     Map<String, DeviceAnnouncement> devices =
         parts.values().stream()
             .map(DeviceAnnouncement::joined)
-            .collect(Collectors.toMap(DeviceAnnouncement::id, one -> one));
+            .collect(Collectors.toMap(DeviceAnnouncement::id, device -> device));
     Map<String, Long> topics =
         devices.values().stream()
-            .sorted(Comparator.comparing(one -> !selection.kept().contains(one.id())))
+            .sorted(Comparator.comparing(device -> !selection.kept().contains(device.id())))
             .flatMap(DeviceAnnouncement::followedTopics)
             .limit(2L * ENTITIES_MAX)
-            .collect(Collectors.groupingBy(one -> one, Collectors.counting()));
+            .collect(Collectors.groupingBy(topic -> topic, Collectors.counting()));
     Map<String, List<DeviceAnnouncement>> byCommandTopic = new HashMap<>();
     for (DeviceAnnouncement device : devices.values()) {
       device
@@ -116,7 +118,7 @@ record Inventory(
   }
 
   private static List<DeviceAnnouncement> read(
-      DiscoveryTopics where, String topic, SortedMap<String, String> payloads) {
+      DiscoveryTopics discoveryTopics, String topic, SortedMap<String, String> payloads) {
     if (topic.startsWith(Tasmota.PREFIX)) {
       return topic.endsWith("/config") ? List.of(Tasmota.read(topic, payloads)) : List.of();
     }
@@ -124,6 +126,6 @@ record Inventory(
       return Homie.ROOT.matcher(topic).matches() ? List.of(Homie.read(topic, payloads)) : List.of();
     }
     return HomeAssistant.read(
-        topic, where.levelsAfterPrefix(topic), payloads.getOrDefault(topic, ""));
+        topic, discoveryTopics.levelsAfterPrefix(topic), payloads.getOrDefault(topic, ""));
   }
 }

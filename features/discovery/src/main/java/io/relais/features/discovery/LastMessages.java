@@ -42,76 +42,78 @@ final class LastMessages {
   /// Keeps the newer one. An empty payload is kept too, so that no older message comes back.
   ///
   /// @return false if there is no room for it
-  boolean put(String topic, LastMessage heard, Share share, boolean keepsEarlier) {
-    if (topic.length() > TOPIC_CHARS_MAX || heard.payload().length > PAYLOAD_BYTES_MAX) {
+  boolean put(String topic, LastMessage message, Share share, boolean keepsEarlier) {
+    if (topic.length() > TOPIC_CHARS_MAX || message.payload().length > PAYLOAD_BYTES_MAX) {
       return false;
     }
-    LastMessage kept =
+    LastMessage stored =
         byTopic.compute(
             topic,
             (unused, before) -> {
               if (before == null) {
-                return takes(bytes(topic, heard), share.eighths) ? heard : null;
+                return takes(bytes(topic, message), share.eighths) ? message : null;
               }
-              if (before.millis() > heard.millis()) {
+              if (before.millis() > message.millis()) {
                 return before;
               }
               int eighths = Math.max(share.eighths, Share.VALUE.eighths);
-              LastMessage whole = keepsEarlier ? heard.after(before) : heard;
-              if (takes(bytes(topic, whole) - bytes(topic, before), eighths - 1)) {
-                return whole;
+              LastMessage withEarlier = keepsEarlier ? message.after(before) : message;
+              if (takes(bytes(topic, withEarlier) - bytes(topic, before), eighths - 1)) {
+                return withEarlier;
               }
-              return takes(bytes(topic, heard) - bytes(topic, before), eighths) ? heard : before;
+              return takes(bytes(topic, message) - bytes(topic, before), eighths)
+                  ? message
+                  : before;
             });
-    return kept != null && kept.millis() >= heard.millis();
+    return stored != null && stored.millis() >= message.millis();
   }
 
-  private boolean takes(long more, int eighths) {
-    boolean fits = more <= 0 || bytes.get() + more <= bytesMax / 8 * eighths;
-    bytes.addAndGet(fits ? more : 0);
+  private boolean takes(long extraBytes, int eighths) {
+    boolean fits = extraBytes <= 0 || bytes.get() + extraBytes <= bytesMax / 8 * eighths;
+    bytes.addAndGet(fits ? extraBytes : 0);
     return fits;
   }
 
-  void removeEarlier(String topic, Predicate<LastMessage> isOver) {
+  void removeEarlier(String topic, Predicate<LastMessage> isObsolete) {
     byTopic.computeIfPresent(
         topic,
         (unused, before) -> {
-          LastMessage less =
-              before.with(before.earlier().stream().filter(isOver.negate()).toList());
-          bytes.addAndGet(bytes(topic, less) - bytes(topic, before));
-          return less;
+          LastMessage pruned =
+              before.with(before.earlier().stream().filter(isObsolete.negate()).toList());
+          bytes.addAndGet(bytes(topic, pruned) - bytes(topic, before));
+          return pruned;
         });
   }
 
   /// @return null also if the last one was empty
   @Nullable LastMessage get(String topic) {
-    LastMessage heard = byTopic.get(topic);
-    return heard == null || heard.payload().length == 0 ? null : heard;
+    LastMessage message = byTopic.get(topic);
+    return message == null || message.payload().length == 0 ? null : message;
   }
 
   /// Whether the last message of a topic was empty, which deletes a retained message.
   boolean isEmptied(String topic) {
-    LastMessage heard = byTopic.get(topic);
-    return heard != null && heard.payload().length == 0;
+    LastMessage message = byTopic.get(topic);
+    return message != null && message.payload().length == 0;
   }
 
   Set<String> topics() {
     return Collections.unmodifiableSet(byTopic.keySet());
   }
 
-  void removeIf(BiPredicate<String, LastMessage> isOver) {
+  void removeIf(BiPredicate<String, LastMessage> isObsolete) {
     byTopic.forEach(
-        (topic, heard) -> {
-          if (isOver.test(topic, heard) && byTopic.remove(topic, heard)) {
-            bytes.addAndGet(-bytes(topic, heard));
+        (topic, message) -> {
+          if (isObsolete.test(topic, message) && byTopic.remove(topic, message)) {
+            bytes.addAndGet(-bytes(topic, message));
           }
         });
   }
 
-  private static long bytes(String topic, LastMessage heard) {
-    long sum = ENTRY_BYTES + 2L * topic.length() + heard.payload().length;
-    for (LastMessage one : heard.earlier()) {
-      sum += EARLIER_BYTES + one.payload().length;
+  private static long bytes(String topic, LastMessage message) {
+    long sum = ENTRY_BYTES + 2L * topic.length() + message.payload().length;
+    for (LastMessage earlier : message.earlier()) {
+      sum += EARLIER_BYTES + earlier.payload().length;
     }
     return sum;
   }

@@ -65,23 +65,23 @@ final class RulePlan {
 
   /// @param name for a new rule
   List<Wanted> missing(String name) {
-    List<Wanted> made = new ArrayList<>();
-    List<Rule> own = rules.own(device);
-    for (int i = 0; i < own.size() && !left.isEmpty(); i++) {
-      changed(own.get(i), i == own.size() - 1).ifPresent(made::add);
+    List<Wanted> planned = new ArrayList<>();
+    List<Rule> deviceRules = rules.own(device);
+    for (int i = 0; i < deviceRules.size() && !left.isEmpty(); i++) {
+      changed(deviceRules.get(i), i == deviceRules.size() - 1).ifPresent(planned::add);
     }
     if (left.isEmpty()) {
-      return made;
+      return planned;
     }
     Set<String> taken =
         rules.all.stream()
-            .map(one -> one.name().toLowerCase(Locale.ROOT))
+            .map(rule -> rule.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.toCollection(HashSet::new));
     for (List<Entity> group :
         left.stream()
             .collect(
                 Collectors.groupingBy(
-                    one -> hasTemplates ? "" : one.topic(),
+                    entity -> hasTemplates ? "" : entity.topic(),
                     LinkedHashMap::new,
                     Collectors.toList()))
             .values()) {
@@ -89,9 +89,9 @@ final class RulePlan {
       List<Field> fields =
           limited(
               group.stream()
-                  .flatMap(one -> fields(one, DeviceRules.fieldName(one, names)))
+                  .flatMap(entity -> fields(entity, DeviceRules.fieldName(entity, names)))
                   .toList());
-      made.add(
+      planned.add(
           new Wanted(
               DeviceRules.free(name, "-", "device", taken),
               filter(fields, group),
@@ -99,7 +99,7 @@ final class RulePlan {
               null,
               group));
     }
-    return made;
+    return planned;
   }
 
   /// @param takesAll whether it also gets the values that are new
@@ -133,16 +133,16 @@ final class RulePlan {
       } else if (isFirst) {
         fields(entity, name)
             .map(
-                one ->
+                generated ->
                     new Field(
-                        one.from(),
+                        generated.from(),
                         name,
-                        field.template() == null ? one.scale() : field.scale(),
+                        field.template() == null ? generated.scale() : field.scale(),
                         field.offset(),
-                        one.type(),
-                        one.map(),
-                        one.unit(),
-                        one.template()))
+                        generated.type(),
+                        generated.map(),
+                        generated.unit(),
+                        generated.template()))
             .forEach(fields::add);
       }
     }
@@ -152,8 +152,9 @@ final class RulePlan {
       return Optional.empty();
     }
     added.stream()
-        .filter(one -> !successors.containsValue(one))
-        .forEach(one -> fields(one, DeviceRules.fieldName(one, names)).forEach(fields::add));
+        .filter(entity -> !successors.containsValue(entity))
+        .forEach(
+            entity -> fields(entity, DeviceRules.fieldName(entity, names)).forEach(fields::add));
     String filter = filter(fields, added);
     // Another filter would change what a person has written.
     if (names.size() > Rule.FIELDS_MAX
@@ -177,12 +178,12 @@ final class RulePlan {
           List<Entity> fit =
               free.stream()
                   .filter(
-                      one ->
-                          requireNonNullElse(field.unit(), "").equals(one.unit())
+                      entity ->
+                          requireNonNullElse(field.unit(), "").equals(entity.unit())
                               && (byName
-                                  ? DeviceRules.fieldName(one, new HashSet<>()).equals(name)
+                                  ? DeviceRules.fieldName(entity, new HashSet<>()).equals(name)
                                   : DeviceRules.isDetached(rule, device)
-                                      && isReadAlike(field, one)))
+                                      && isReadAlike(field, entity)))
                   .toList();
           if (fit.size() == 1) {
             found.put(name, fit.getFirst());
@@ -207,21 +208,22 @@ final class RulePlan {
     if (hasTemplates) {
       return entity.recordable().stream()
           .map(
-              one ->
+              source ->
                   new Field(
-                      one.topic(),
+                      source.topic(),
                       name,
                       null,
                       null,
                       type,
                       map(entity.offAndOn()),
                       unit,
-                      one.template()));
+                      source.template()));
     }
     return Stream.ofNullable(PlainPath.of(entity))
         .map(
-            one ->
-                new Field(one.from(""), name, one.scale(), null, type, map(one.offAndOn()), unit));
+            plain ->
+                new Field(
+                    plain.from(""), name, plain.scale(), null, type, map(plain.offAndOn()), unit));
   }
 
   private static @Nullable List<String> map(List<String> offAndOn) {
@@ -236,9 +238,9 @@ final class RulePlan {
     Set<String> paths = new HashSet<>();
     List<Field> first = new ArrayList<>();
     List<Field> further = new ArrayList<>();
-    for (Field one : fields) {
-      if (one.template() != null || paths.add(one.from())) {
-        (names.add(one.name()) ? first : further).add(one);
+    for (Field field : fields) {
+      if (field.template() != null || paths.add(field.from())) {
+        (names.add(field.name()) ? first : further).add(field);
       }
     }
     return Stream.concat(first.stream(), further.stream()).limit(Rule.FIELDS_MAX).toList();
@@ -251,7 +253,7 @@ final class RulePlan {
       return added.getFirst().topic();
     }
     List<String> topics =
-        fields.stream().filter(one -> one.template() != null).map(Field::from).toList();
+        fields.stream().filter(field -> field.template() != null).map(Field::from).toList();
     String first = Collections.min(topics);
     int differs = Arrays.mismatch(first.toCharArray(), Collections.max(topics).toCharArray());
     if (differs < 0 && isPlain(first)) {

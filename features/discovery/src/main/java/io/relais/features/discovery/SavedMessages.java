@@ -38,11 +38,11 @@ final class SavedMessages {
   }
 
   /// Gives the stored messages of the topics that this node has not heard.
-  void load(BiConsumer<String, LastMessage> taker) {
+  void load(BiConsumer<String, LastMessage> consumer) {
     for (String topic : documents.ids()) {
-      LastMessage heard = messages.topics().contains(topic) ? null : documents.get(topic);
-      if (heard != null) {
-        taker.accept(topic, heard);
+      LastMessage message = messages.topics().contains(topic) ? null : documents.get(topic);
+      if (message != null) {
+        consumer.accept(topic, message);
       }
     }
   }
@@ -59,15 +59,15 @@ final class SavedMessages {
     }
     boolean isDue = store.leads() && (isLast || now - savedMillis >= EACH_MILLIS);
     Set<String> stored = documents.ids();
-    Set<String> kept = new HashSet<>();
+    Set<String> current = new HashSet<>();
     Map<String, LastMessage> changed = new HashMap<>();
     for (String topic : messages.topics()) {
-      LastMessage heard = messages.get(topic);
-      if (heard != null && !heard.retained() && isWanted.test(topic)) {
-        kept.add(topic);
-        if (!stored.contains(topic) || (isDue && heard.millis() >= savedMillis)) {
+      LastMessage message = messages.get(topic);
+      if (message != null && !message.retained() && isWanted.test(topic)) {
+        current.add(topic);
+        if (!stored.contains(topic) || (isDue && message.millis() >= savedMillis)) {
           changed.put(
-              topic, store.hasFormat(ClusterFormats.FOURTH) ? heard : heard.with(List.of()));
+              topic, store.hasFormat(ClusterFormats.FOURTH) ? message : message.with(List.of()));
         }
       }
     }
@@ -76,7 +76,7 @@ final class SavedMessages {
       times.put(SINCE, now);
     }
     if (store.leads()) {
-      Predicate<String> isGone = isDue ? topic -> !kept.contains(topic) : messages::isEmptied;
+      Predicate<String> isGone = isDue ? topic -> !current.contains(topic) : messages::isEmptied;
       documents.dropAll(stored.stream().filter(isGone).toList());
     }
     documents.putAll(changed);

@@ -44,8 +44,8 @@ final class Tasmota {
       """
                   .strip()
                   .split("\\s+"))
-          .map(one -> one.split("=", 2))
-          .collect(Collectors.toUnmodifiableMap(one -> one[0], one -> one[1]));
+          .map(entry -> entry.split("=", 2))
+          .collect(Collectors.toUnmodifiableMap(pair -> pair[0], pair -> pair[1]));
 
   private final Config config;
   private final String sensorsTopic;
@@ -87,12 +87,12 @@ final class Tasmota {
     device
         .sensors
         .members("sn")
-        .forEach((key, one) -> device.addSensor(List.of(Entity.label(key)), one.tree()));
+        .forEach((key, sensor) -> device.addSensor(List.of(Entity.label(key)), sensor.tree()));
     device.addStatus();
     String name =
         Stream.of("dn", "fn.0", "t")
             .map(config::text)
-            .filter(one -> !one.matches("|Tasmota"))
+            .filter(candidate -> !candidate.matches("|Tasmota"))
             .findFirst()
             .orElse("");
     return new DeviceAnnouncement(
@@ -161,7 +161,7 @@ final class Tasmota {
           relays.size() == 1 || config.text("fn." + i).isEmpty() ? List.of("Switch") : List.of();
       List<ValueSource> sources = new ArrayList<>();
       (relays.equals(List.of(0)) ? List.of("POWER", key) : List.of(key))
-          .forEach(one -> sources.add(source("stat", one, "value")));
+          .forEach(suffix -> sources.add(source("stat", suffix, "value")));
       sources.addAll(states("value_json." + key + (i == 0 ? " | default(value_json.POWER)" : "")));
       entities.add(
           new Entity(
@@ -253,8 +253,8 @@ final class Tasmota {
     int mode = config.number("swc." + index, -1);
     if (INPUT_MODES.contains(mode)) {
       String name = Entity.label(config.text("swn." + index, "Switch" + (index + 1)));
-      String at = "value_json[" + quoted(name) + "]";
-      ValueSource action = source("stat", "RESULT", at + ".Action");
+      String accessor = "value_json[" + quoted(name) + "]";
+      ValueSource action = source("stat", "RESULT", accessor + ".Action");
       boolean isPulse = mode == 13 || mode == 14;
       entities.add(
           new Entity(
@@ -264,7 +264,7 @@ final class Tasmota {
               "",
               Entity.Category.MAIN,
               offAndOn,
-              isPulse ? List.of(action) : readings(at, action),
+              isPulse ? List.of(action) : readings(accessor, action),
               List.of(),
               new Liveness(will.mode(), will.signals(), 0, isPulse ? 1_000 : 0),
               config.text("swn." + index).isEmpty() ? List.of("Switch") : List.of()));
@@ -277,7 +277,7 @@ final class Tasmota {
       if (path.size() < DEPTH_MAX && !path.getFirst().toString().matches("PN532|RDM6300")) {
         Trees.members(value)
             .forEach(
-                (key, one) ->
+                (key, member) ->
                     addSensor(
                         Stream.concat(
                                 path.stream(),
@@ -286,7 +286,7 @@ final class Tasmota {
                                         ? (Object) Integer.valueOf(key.toString())
                                         : Entity.label(key.toString())))
                             .toList(),
-                        one));
+                        member));
       }
     } else if (path.size() > 1 && entities.size() <= DeviceAnnouncement.ENTITIES_MAX) {
       List<String> words = path.stream().map(Object::toString).toList();
@@ -295,9 +295,9 @@ final class Tasmota {
       String quantity = sensor.equals("ANALOG") ? key.replaceFirst("\\d$", "") : key;
       String unit =
           quantity.equals("Energy") && sensor.matches("AS3935|LD2410") ? "" : unit(quantity);
-      String at =
+      String accessor =
           path.stream()
-              .map(one -> "[" + (one instanceof String text ? quoted(text) : one) + "]")
+              .map(step -> "[" + (step instanceof String text ? quoted(text) : step) + "]")
               .collect(Collectors.joining());
       boolean isMinor =
           sensor.matches("ESP32|Shutter\\d+") || (value instanceof String && unit.isEmpty());
@@ -310,8 +310,8 @@ final class Tasmota {
               isMinor ? Entity.Category.DIAGNOSTIC : Entity.Category.MAIN,
               List.of(),
               readings(
-                  "value_json" + at,
-                  new ValueSource(sensorsTopic, "{{ value_json.sn" + at + " }}")),
+                  "value_json" + accessor,
+                  new ValueSource(sensorsTopic, "{{ value_json.sn" + accessor + " }}")),
               List.of(),
               will,
               List.of(quantity)));

@@ -35,7 +35,7 @@ record ValueSource(String topic, String template, String announcedTopic) {
   boolean isFollowed() {
     return !topic.startsWith("$")
         && !topic.contains("#")
-        && announcedTopic.chars().anyMatch(one -> one != '+' && one != '/');
+        && announcedTopic.chars().anyMatch(character -> character != '+' && character != '/');
   }
 
   /// Whether it is the discovery message of a Tasmota, which has the values from its start.

@@ -68,7 +68,7 @@ class DeviceHistoryTest {
     home.retain("d/one {\"a\": 10}");
     assertThat(requireNonNull(home.rules.get("d")).fields())
         .singleElement()
-        .matches(one -> one.template() == null);
+        .matches(mapping -> mapping.template() == null);
     assertThat(home.stored).isEqualTo(Map.of("d.a", 1.0));
     home.store.format = 4;
 

@@ -249,7 +249,7 @@ class DiscoveredDevicesTest {
 
     assertThat(devices())
         .hasSizeBetween(50, 400)
-        .allMatch(one -> one.entities().getFirst().value() != null);
+        .allMatch(device -> device.entities().getFirst().value() != null);
     assertThat(home.device().name()).isEqualTo("zz");
     assertThat(home.discovery.isAtLimit()).isTrue();
   }

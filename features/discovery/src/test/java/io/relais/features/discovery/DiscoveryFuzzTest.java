@@ -39,8 +39,8 @@ class DiscoveryFuzzTest implements FuzzTarget {
         .devices()
         .values()
         .forEach(
-            one ->
-                new RulePlan(new DeviceRules(List.of(), Map.of()), one, _ -> true, true)
+            device ->
+                new RulePlan(new DeviceRules(List.of(), Map.of()), device, _ -> true, true)
                     .missing("a"));
   }
 }

@@ -69,7 +69,7 @@ class FirmwaresTest {
   private String send(String[] words) {
     var entity =
         home.device().entities().stream()
-            .filter(one -> one.name().equals(words[0]))
+            .filter(candidate -> candidate.name().equals(words[0]))
             .findFirst()
             .orElseThrow();
     var sent = new StringJoiner(", ");

@@ -185,10 +185,12 @@ final class Home implements DeviceHistory.Recorder {
           point
               .fields()
               .forEach(
-                  one ->
+                  pointField ->
                       stored.put(
-                          rule + "." + one.name(),
-                          one.text() == null ? (Object) one.number() : one.text()));
+                          rule + "." + pointField.name(),
+                          pointField.text() == null
+                              ? (Object) pointField.number()
+                              : pointField.text()));
         }
       } catch (Unreadable e) {
         stored.put(rule, e.reason());

@@ -133,7 +133,7 @@ class TenantDevicesTest {
     "#,",
     "$tenant/globex/$a,"
   })
-  void a_payload_cannot_name_a_topic_outside_its_tenant(String named, String followed) {
+  void a_payload_cannot_name_a_topic_outside_its_tenant(String payloadTopic, String expectedTopic) {
     setTenants("acme/", "globex/");
 
     retainIn(
@@ -141,11 +141,12 @@ class TenantDevicesTest {
         PUMP.lines()
             .findFirst()
             .orElseThrow()
-            .replaceAll("pump/\\w+", Matcher.quoteReplacement(named)));
+            .replaceAll("pump/\\w+", Matcher.quoteReplacement(payloadTopic)));
 
     assertThat(home.announced().followedTopics())
-        .containsExactlyElementsOf(Stream.ofNullable(followed).toList());
-    assertThat(home.announced().commandTopics()).containsExactly(new Mount("acme/").mounted(named));
+        .containsExactlyElementsOf(Stream.ofNullable(expectedTopic).toList());
+    assertThat(home.announced().commandTopics())
+        .containsExactly(new Mount("acme/").mounted(payloadTopic));
   }
 
   @Test
@@ -176,10 +177,11 @@ class TenantDevicesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pump/", "acme/pump/"})
-  void a_discovery_prefix_in_a_tenant_keeps_the_stored_devices_of_release_1_1_0(String named) {
+  void a_discovery_prefix_in_a_tenant_keeps_the_stored_devices_of_release_1_1_0(
+      String payloadTopic) {
     home.prefix = "acme/homeassistant";
     home.start(64 << 20);
-    retainIn("acme/", PUMP.replace("\"pump/", "\"" + named));
+    retainIn("acme/", PUMP.replace("\"pump/", "\"" + payloadTopic));
     home.choices.change(home.announced(), new DeviceChange("Well", null, null));
 
     setTenants("acme/", "globex/");

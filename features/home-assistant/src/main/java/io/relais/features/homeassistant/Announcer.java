@@ -71,25 +71,26 @@ final class Announcer implements Worker.Task {
   }
 
   /// The Supervisor keeps one provider until that is uninstalled, and refuses to replace its data.
-  private void provide(JsonNode own) throws IOException, InterruptedException {
-    JsonNode known = supervisor.call("GET", SERVICE, null).path("data");
+  private void provide(JsonNode login) throws IOException, InterruptedException {
+    JsonNode registered = supervisor.call("GET", SERVICE, null).path("data");
     if (Stream.of("host", "port", "username", "password")
-        .allMatch(field -> known.path(field).equals(own.path(field)))) {
+        .allMatch(field -> registered.path(field).equals(login.path(field)))) {
       return;
     }
-    if (known.path("host").equals(own.path("host"))) {
+    if (registered.path("host").equals(login.path("host"))) {
       require("DELETE", SERVICE, null);
-    } else if (known.has("host")) {
+    } else if (registered.has("host")) {
       throw new IOException(
-          "%s already provides MQTT; uninstall that app".formatted(known.path("host").asString()));
+          "%s already provides MQTT; uninstall that app"
+              .formatted(registered.path("host").asString()));
     }
-    require("POST", SERVICE, own);
+    require("POST", SERVICE, login);
   }
 
   private void require(String method, String path, @Nullable JsonNode body)
       throws IOException, InterruptedException {
-    JsonNode answer = supervisor.call(method, path, body);
-    if (!answer.path("result").asString("").equals("ok")) {
+    JsonNode response = supervisor.call(method, path, body);
+    if (!response.path("result").asString("").equals("ok")) {
       // Its message may quote the password.
       throw new IOException("the Supervisor refused %s %s; see its log".formatted(method, path));
     }

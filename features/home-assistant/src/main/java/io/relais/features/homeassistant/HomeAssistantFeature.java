@@ -59,7 +59,9 @@ public final class HomeAssistantFeature implements Feature {
         context
             .secrets()
             .collection(
-                "home-assistant-users", String.class, (password, each) -> each.of(null, password));
+                "home-assistant-users",
+                String.class,
+                (password, replacement) -> replacement.of(null, password));
     if (context.configuration().features().get(AppKeys.SECTION) instanceof AppKeys keys) {
       if (keys.token() != null && !context.isIsolated()) {
         workers.add(
@@ -78,10 +80,10 @@ public final class HomeAssistantFeature implements Feature {
     ListenerConfiguration listener =
         context.configuration().listeners().stream()
             .filter(
-                one ->
-                    one.transport() == Transport.TCP
-                        && !one.proxyProtocol()
-                        && !one.hostPort().isLoopback())
+                candidate ->
+                    candidate.transport() == Transport.TCP
+                        && !candidate.proxyProtocol()
+                        && !candidate.hostPort().isLoopback())
             .findFirst()
             .orElseThrow(
                 () -> new IOException("they need a listener for plain MQTT, like 0.0.0.0:1883"));

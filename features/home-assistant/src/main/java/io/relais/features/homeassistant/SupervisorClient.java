@@ -27,9 +27,9 @@ record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
             .method(
                 method,
                 body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body.toString()));
-    HttpResponse<String> answer;
+    HttpResponse<String> response;
     try {
-      answer =
+      response =
           WebService.fetchJsonOnce(
               WebService.client(TIMEOUT, null).proxy(HttpClient.Builder.NO_PROXY),
               URI.create(keys.supervisor()).resolve(path),
@@ -40,11 +40,11 @@ record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
       throw new IOException("cannot reach the Supervisor: " + e.getMessage(), e);
     }
     try {
-      return Json.MAPPER.readTree(answer.body());
+      return Json.MAPPER.readTree(response.body());
     } catch (JacksonException e) {
       throw new IOException(
           "the Supervisor responded to %s %s with status %d"
-              .formatted(method, path, answer.statusCode()),
+              .formatted(method, path, response.statusCode()),
           e);
     }
   }

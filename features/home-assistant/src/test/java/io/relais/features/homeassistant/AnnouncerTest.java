@@ -35,10 +35,10 @@ class AnnouncerTest {
     }
     if (method.equals("DELETE")) {
       service.removeAll();
-    } else if (body instanceof ObjectNode given) {
-      changes.add(path + " " + given.findPath("username").asString());
-      if (given.has("host")) {
-        service.setAll(given);
+    } else if (body instanceof ObjectNode requestBody) {
+      changes.add(path + " " + requestBody.findPath("username").asString());
+      if (requestBody.has("host")) {
+        service.setAll(requestBody);
       }
     }
     return Json.MAPPER.valueToTree(Map.of("result", "ok", "data", service));

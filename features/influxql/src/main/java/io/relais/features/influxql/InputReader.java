@@ -115,13 +115,13 @@ final class InputReader {
 
   /// Reads enough points for the `LIMIT` of a transformation, which may skip any number of them.
   private GroupedRows rawInput(FieldFunction function) {
-    long wanted = statement.rows().end();
+    long neededRows = statement.rows().end();
     List<Reference> field = List.of(function.field());
-    for (long count = wanted; count < scan.budget().remaining(); count *= 4) {
+    for (long count = neededRows; count < scan.budget().remaining(); count *= 4) {
       var page = new Statement.Page(count + 1, 0);
       GroupedRows input = rawRows(field, page);
       if (input.allMatch(
-          rows -> rows.size() < page.limit() || transform(function, rows).size() >= wanted)) {
+          rows -> rows.size() < page.limit() || transform(function, rows).size() >= neededRows)) {
         return input;
       }
     }

@@ -100,13 +100,13 @@ final class SubqueryTable implements Measurement {
     if (value == null) {
       return type;
     }
-    ValueType own =
+    ValueType valueType =
         value instanceof String
             ? ValueType.STRING
             : value instanceof Long || value instanceof Boolean
                 ? ValueType.INTEGER
                 : ValueType.FLOAT;
-    return type == null || own.compareTo(type) < 0 ? own : type;
+    return type == null || valueType.compareTo(type) < 0 ? valueType : type;
   }
 
   static List<Point> pointsOf(Series series) {

@@ -199,8 +199,8 @@ SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and th
         "SELECT count(temp)%s FROM plant GROUP BY time(300u)"
             .formatted(("+(" + (sum + "+").repeat(7) + "1)").repeat(4));
 
-    try (var impatient = new SampleHistory(Duration.ofSeconds(1))) {
-      assertThat(impatient.query(query)).contains("telemetry.history.query-timeout");
+    try (var shortTimeoutHistory = new SampleHistory(Duration.ofSeconds(1))) {
+      assertThat(shortTimeoutHistory.query(query)).contains("telemetry.history.query-timeout");
     }
   }
 }

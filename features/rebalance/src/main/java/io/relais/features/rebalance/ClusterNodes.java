@@ -29,19 +29,19 @@ final class ClusterNodes implements Rebalancing.Cluster {
   private final NodeRpc.Question<Boolean, Load> load;
   private final NodeRpc.Question<Order, Moved> order;
 
-  ClusterNodes(Broker broker, ListenerStatus listeners, NodeRpc questions) {
+  ClusterNodes(Broker broker, ListenerStatus listeners, NodeRpc rpc) {
     this.broker = broker;
     this.listeners = listeners;
     store = broker.administration().store();
     // Nodes of 1.1.0 do not report whom they have moved. They use other names, and take no part.
     load =
-        questions.define(
+        rpc.define(
             "rebalance count",
             Boolean.class,
             Load.class,
             unused ->
                 ownLoad().orElseThrow(() -> ApiException.unavailable("This node is not ready")));
-    order = questions.define("rebalance move", Order.class, Moved.class, this::obey);
+    order = rpc.define("rebalance move", Order.class, Moved.class, this::obey);
   }
 
   private Optional<Load> ownLoad() {

@@ -109,9 +109,9 @@ final class Rebalancing {
       throw new IOException("fewer than two nodes of this version are ready");
     }
     int share = total(loads) / loads.size();
-    IntSummaryStatistics lacks =
-        loads.stream().mapToInt(one -> Math.max(0, share - one.clients)).summaryStatistics();
-    if (lacks.getMax() <= Math.max(TOLERATED_CLIENTS, share * TOLERATED_PERCENT / 100)) {
+    IntSummaryStatistics deficits =
+        loads.stream().mapToInt(load -> Math.max(0, share - load.clients)).summaryStatistics();
+    if (deficits.getMax() <= Math.max(TOLERATED_CLIENTS, share * TOLERATED_PERCENT / 100)) {
       stop(null);
       return false;
     }
@@ -123,18 +123,18 @@ final class Rebalancing {
     if (++rounds > ROUNDS_MAX) {
       throw new IOException("the nodes are not balanced after " + ROUNDS_MAX + " rounds");
     }
-    lackedBefore = lacks.getSum();
-    receivers = loads.stream().filter(one -> one.clients < share).toList();
+    lackedBefore = deficits.getSum();
+    receivers = loads.stream().filter(load -> load.clients < share).toList();
     Map<String, Integer> surplus = new TreeMap<>();
-    loads.forEach(one -> surplus.put(one.node, one.clients - share));
+    loads.forEach(load -> surplus.put(load.node, load.clients - share));
     for (Load to : receivers) {
-      int lack = share - to.clients;
+      int deficit = share - to.clients;
       for (Map.Entry<String, Integer> from : surplus.entrySet()) {
-        int clients = Math.min(lack, from.getValue());
+        int clients = Math.min(deficit, from.getValue());
         if (clients > 0) {
           moves.add(new Move(from.getKey(), to, clients));
           from.setValue(from.getValue() - clients);
-          lack -= clients;
+          deficit -= clients;
         }
       }
     }
@@ -159,7 +159,7 @@ final class Rebalancing {
     int left = hasPassedTrial ? perSecond : Math.min(perSecond, TRIAL_CLIENTS);
     while (left > 0 && !moves.isEmpty()) {
       Move next = moves.removeFirst();
-      if (loads.stream().noneMatch(one -> one.node.equals(next.to.node))) {
+      if (loads.stream().noneMatch(load -> load.node.equals(next.to.node))) {
         throw new IOException("the node " + next.to.node + " is no longer ready");
       }
       int clients = Math.min(left, next.clients);
@@ -190,15 +190,15 @@ final class Rebalancing {
     }
   }
 
-  /// @param why null: the nodes are even
-  synchronized void stop(@Nullable String why) {
+  /// @param reason null: the nodes are even
+  synchronized void stop(@Nullable String reason) {
     if (isRunning) {
       isRunning = false;
-      problem = why;
+      problem = reason;
       LOG.info(
           "Rebalancing has ended after {} clients: {}",
           sent,
-          requireNonNullElse(why, "the nodes are balanced"));
+          requireNonNullElse(reason, "the nodes are balanced"));
     }
   }
 

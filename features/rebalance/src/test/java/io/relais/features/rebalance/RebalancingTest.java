@@ -28,7 +28,7 @@ class RebalancingTest implements Rebalancing.Cluster {
   private int second;
 
   /// Where a client goes, from its node and the one that it is told.
-  private BinaryOperator<String> choice = (_, told) -> told;
+  private BinaryOperator<String> choice = (_, referredNode) -> referredNode;
 
   private Predicate<String> reconnects = _ -> true;
   private UnaryOperator<String> nextClientId = same -> same;

@@ -41,12 +41,14 @@ final class HttpTransport implements Transport, AutoCloseable {
     try {
       URI url = URI.create(request.url());
       // A POST redeems an authorization code or a refresh token, which may be valid only once.
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           request.form() == null
               ? WebService.fetchJson(client, url, http, TIMEOUT, ANSWER_BYTES_MAX)
               : WebService.fetchJsonOnce(newClient, url, http, TIMEOUT, ANSWER_BYTES_MAX);
       return new Transport.Response(
-          answer.statusCode(), answer.body(), answer.headers().firstValue("Location").orElse(""));
+          response.statusCode(),
+          response.body(),
+          response.headers().firstValue("Location").orElse(""));
     } catch (IOException e) {
       String advice =
           e.getCause() instanceof SSLException

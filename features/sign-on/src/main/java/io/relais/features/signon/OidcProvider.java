@@ -39,9 +39,9 @@ final class OidcProvider {
   ///
   /// @param giveGroups whether the access token has led to the groups, so that their absence counts
   record Tokens(@Nullable String access, @Nullable String refresh, boolean giveGroups) {
-    static Tokens of(Map<String, Object> answer) {
+    static Tokens of(Map<String, Object> response) {
       return new Tokens(
-          token(answer.get("access_token")), token(answer.get("refresh_token")), false);
+          token(response.get("access_token")), token(response.get("refresh_token")), false);
     }
 
     private static @Nullable String token(@Nullable Object field) {
@@ -70,13 +70,13 @@ final class OidcProvider {
     scopeProbes = new Interval(clock, Duration.ofMinutes(1));
   }
 
-  SingleSignOnStart start(boolean asksAgain) throws InterruptedException {
+  SingleSignOnStart start(boolean forcesLogin) throws InterruptedException {
     String state = BearerTokens.random();
     String verifier = BearerTokens.random();
     String url =
         authorization(endpoints.forBrowsers("authorization_endpoint"), scopes(), state, verifier);
     return new SingleSignOnStart(
-        url + (asksAgain ? "&prompt=login" : ""), settings.redirectUri(), state, verifier);
+        url + (forcesLogin ? "&prompt=login" : ""), settings.redirectUri(), state, verifier);
   }
 
   private String scopes() throws InterruptedException {
@@ -85,10 +85,10 @@ final class OidcProvider {
           .distinct()
           .collect(Collectors.joining(" "));
     }
-    String usual = "openid profile email";
-    return endpoints.lists("scopes_supported", "groups") && allows(usual + " groups")
-        ? usual + " groups"
-        : usual;
+    String defaults = "openid profile email";
+    return endpoints.lists("scopes_supported", "groups") && allows(defaults + " groups")
+        ? defaults + " groups"
+        : defaults;
   }
 
   /// A provider lists the scopes of all its clients. A request that needs no person shows whether
@@ -141,7 +141,7 @@ final class OidcProvider {
 
   /// Who has got this code.
   Person signIn(String code, String verifier) throws InterruptedException {
-    Map<String, Object> answer =
+    Map<String, Object> response =
         redeem(
             Map.of(
                 "grant_type",
@@ -152,9 +152,9 @@ final class OidcProvider {
                 verifier,
                 "redirect_uri",
                 settings.redirectUri()));
-    Tokens tokens = Tokens.of(answer);
+    Tokens tokens = Tokens.of(response);
     Map<String, Object> idToken =
-        signed.idToken(String.valueOf(answer.get("id_token")), nonce(verifier));
+        signed.idToken(String.valueOf(response.get("id_token")), nonce(verifier));
     Map<String, Object> claims = complete(idToken, tokens.access);
     return new Person(
         claims,
@@ -188,13 +188,13 @@ final class OidcProvider {
       Map<String, Object> claims = userInfo(subject, requireNonNull(old.access));
       return old.giveGroups || hasGroups(claims) ? claims : null;
     }
-    Map<String, Object> answer =
+    Map<String, Object> response =
         redeem(Map.of("grant_type", "refresh_token", "refresh_token", old.refresh));
-    Tokens tokens = Tokens.of(answer);
+    Tokens tokens = Tokens.of(response);
     if (tokens.refresh != null) {
       onRotated.accept(new Tokens(null, tokens.refresh, old.giveGroups));
     }
-    if (answer.get("id_token") instanceof String token) {
+    if (response.get("id_token") instanceof String token) {
       return complete(about(subject, signed.idToken(token, null)), tokens.access);
     }
     Map<String, Object> claims = complete(Map.of("sub", subject), tokens.access);
@@ -281,7 +281,7 @@ final class OidcProvider {
 
   private static String form(Map<String, String> fields) {
     return fields.entrySet().stream()
-        .map(one -> one.getKey() + "=" + encode(one.getValue()))
+        .map(field -> field.getKey() + "=" + encode(field.getValue()))
         .collect(Collectors.joining("&"));
   }
 

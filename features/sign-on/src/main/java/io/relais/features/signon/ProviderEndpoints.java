@@ -23,8 +23,8 @@ final class ProviderEndpoints {
 
   /// The provider does not accept a code or a token.
   static final class Revoked extends ApiException {
-    Revoked(String why) {
-      super(401, "about:blank", "Unauthorized", why, List.of(), unauthorized(why).headers());
+    Revoked(String reason) {
+      super(401, "about:blank", "Unauthorized", reason, List.of(), unauthorized(reason).headers());
     }
   }
 
@@ -57,14 +57,14 @@ final class ProviderEndpoints {
       return known.fields;
     }
     Map<String, Object> fields = ask(Request.get(internal + "/.well-known/openid-configuration"));
-    String own = String.valueOf(fields.get("issuer")).replaceFirst("/$", "");
-    if (!issuer.equals(own)) {
+    String reportedIssuer = String.valueOf(fields.get("issuer")).replaceFirst("/$", "");
+    if (!issuer.equals(reportedIssuer)) {
       throw ApiException.unavailable(
           "The provider reports its issuer as %s, but admin.oidc.issuer is %s; %s"
               .formatted(
-                  own,
+                  reportedIssuer,
                   settings.issuer(),
-                  own.equals(internal)
+                  reportedIssuer.equals(internal)
                       ? "configure the provider's public address, for example with KC_HOSTNAME for Keycloak"
                       : "use the reported issuer there, and put any internal address in admin.oidc.internal-url"));
     }
@@ -110,8 +110,8 @@ final class ProviderEndpoints {
   }
 
   Map<String, Object> ask(Request request) throws InterruptedException {
-    Transport.Response answer = transport.send(request);
-    if (List.of(400, 401, 403, 404).contains(answer.status())
+    Transport.Response response = transport.send(request);
+    if (List.of(400, 401, 403, 404).contains(response.status())
         && String.valueOf(request.authorization()).startsWith("Bearer ")) {
       throw new Revoked(
           "The provider's UserInfo endpoint rejected the access token. If the token has expired, add"
@@ -119,7 +119,7 @@ final class ProviderEndpoints {
     }
     Map<String, Object> fields;
     try {
-      fields = JSONObjectUtils.parse(answer.body());
+      fields = JSONObjectUtils.parse(response.body());
     } catch (ParseException e) { // said below, without its text
       fields = null;
     }
@@ -130,15 +130,15 @@ final class ProviderEndpoints {
           ? new Revoked(explain(error))
           : ApiException.unauthorized(explain(error));
     }
-    if (answer.status() == 429 || answer.status() == 503) {
+    if (response.status() == 429 || response.status() == 503) {
       throw ApiException.unavailable(
           "The provider at %s is busy or down (status %d); try again later"
-              .formatted(WebService.shown(request.url()), answer.status()));
+              .formatted(WebService.shown(request.url()), response.status()));
     }
-    if (fields == null || answer.status() != 200) {
+    if (fields == null || response.status() != 200) {
       throw ApiException.unavailable(
           "%s does not respond like an OpenID Connect provider (status %d); check admin.oidc.issuer"
-              .formatted(WebService.shown(request.url()), answer.status()));
+              .formatted(WebService.shown(request.url()), response.status()));
     }
     return fields;
   }

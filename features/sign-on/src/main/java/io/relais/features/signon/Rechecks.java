@@ -34,8 +34,8 @@ final class Rechecks implements Worker.Task {
   private final Duration period;
   private final Interval warnings;
 
-  Rechecks(SignOnSessions all, Provider provider, Duration recheck, Clock clock) {
-    this.all = all;
+  Rechecks(SignOnSessions signOn, Provider provider, Duration recheck, Clock clock) {
+    this.all = signOn;
     this.provider = provider;
     period = Duration.ofSeconds(Math.clamp(recheck.toSeconds() / 4, 1, 60));
     warnings = new Interval(clock, Duration.ofMinutes(5));
@@ -66,10 +66,10 @@ final class Rechecks implements Worker.Task {
     if (session == null || grant == null || all.hasExpired(session)) {
       all.end(id);
     } else if (all.isOwn(session) && all.isOverdue(grant, Duration.ZERO)) {
-      String why = reasonToEnd(id, session.subject(), grant);
-      if (why != null) {
+      String reason = reasonToEnd(id, session.subject(), grant);
+      if (reason != null) {
         all.end(id);
-        LOG.info("Single sign-on: the session of {} has ended. {}", session.name(), why);
+        LOG.info("Single sign-on: the session of {} has ended. {}", session.name(), reason);
       }
     }
   }

@@ -47,10 +47,10 @@ public final class SignOnFeature implements Feature, SessionProvider {
 
     @Override
     public Map<String, FileCheck.Reading> files(Configuration configuration) {
-      OidcConfiguration keys = configuration.admin().oidc();
-      return keys == null
+      OidcConfiguration settings = configuration.admin().oidc();
+      return settings == null
           ? Map.of()
-          : Map.of("admin.oidc.ca", new ClientTls(keys.ca(), null, null)::context);
+          : Map.of("admin.oidc.ca", new ClientTls(settings.ca(), null, null)::context);
     }
   }
 
@@ -72,19 +72,20 @@ public final class SignOnFeature implements Feature, SessionProvider {
 
   private SignOnFeature(FeatureContext context) throws IOException {
     // A copy would use up the refresh tokens of the real node.
-    OidcConfiguration keys = context.isIsolated() ? null : context.configuration().admin().oidc();
+    OidcConfiguration settings =
+        context.isIsolated() ? null : context.configuration().admin().oidc();
     Clock clock = context.clock();
-    if (keys == null) {
+    if (settings == null) {
       configured = null;
     } else {
-      var transport = new HttpTransport(keys);
-      var provider = new OidcProvider(keys, transport, clock);
-      var sessions = new SignOnSessions(context.documents(), context.secrets(), keys, clock);
+      var transport = new HttpTransport(settings);
+      var provider = new OidcProvider(settings, transport, clock);
+      var sessions = new SignOnSessions(context.documents(), context.secrets(), settings, clock);
       Worker rechecks =
           Worker.virtual(
-              "sign-on", new Rechecks(sessions, provider::recheck, keys.recheck(), clock));
+              "sign-on", new Rechecks(sessions, provider::recheck, settings.recheck(), clock));
       context.on(Stage.OPENING, rechecks::start);
-      configured = new Configured(keys.name(), transport, provider, sessions, rechecks);
+      configured = new Configured(settings.name(), transport, provider, sessions, rechecks);
     }
     warnings = new Interval(clock, Duration.ofMinutes(1));
     context.routes(this::addTo);
@@ -99,7 +100,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
             "Make the provider prompt you, even if you are already signed in there")
         .gives(SingleSignOnStart.class)
         .changes(Operation.Change.NONE)
-        .handler(call -> ask(call, with -> with.provider.start(call.flag("again"))));
+        .handler(call -> ask(call, oidc -> oidc.provider.start(call.flag("again"))));
     operations
         .open("POST", "/api/v1/session/sso", "Sign in with the provider's authorization code")
         .query(
@@ -126,7 +127,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
     String code = check.present("code", given.code(), "");
     String verifier = check.present("verifier", given.verifier(), "");
     check.throwIfAny();
-    return ask(call, with -> with.sessions.open(with.provider.signIn(code, verifier)));
+    return ask(call, oidc -> oidc.sessions.open(oidc.provider.signIn(code, verifier)));
   }
 
   private <T> T ask(Call call, Request<T> request) throws InterruptedException {
@@ -149,12 +150,12 @@ public final class SignOnFeature implements Feature, SessionProvider {
 
   /// Strangers can cause failures, so the same one is logged only once a minute.
   private synchronized void logSometimes(ApiException failure) {
-    String why = String.valueOf(failure.problem().detail());
+    String reason = String.valueOf(failure.problem().detail());
     if (warnings.tryStart()) {
       logged.clear();
     }
-    if (logged.size() < LOGGED_MAX && logged.add(why)) {
-      LOG.warn("Single sign-on has failed: {}", why);
+    if (logged.size() < LOGGED_MAX && logged.add(reason)) {
+      LOG.warn("Single sign-on has failed: {}", reason);
     }
   }
 

@@ -59,11 +59,11 @@ final class SignOnSessions {
       return new Grant(next, groups, checkedMillis);
     }
 
-    Grant replace(SecretFields.Replacement each) {
+    Grant replace(SecretFields.Replacement replacement) {
       return with(
           new OidcProvider.Tokens(
-              tokens.access() == null ? null : each.of(null, tokens.access()),
-              tokens.refresh() == null ? null : each.of(null, tokens.refresh()),
+              tokens.access() == null ? null : replacement.of(null, tokens.access()),
+              tokens.refresh() == null ? null : replacement.of(null, tokens.refresh()),
               tokens.giveGroups()));
     }
   }
@@ -89,7 +89,7 @@ final class SignOnSessions {
     List<String> groups = groupsOf(settings, claims);
     Role role = settings.roleOf(groups);
     if (role == null) {
-      String why =
+      String reason =
           groups.isEmpty()
               ? "%s has no role, because the provider lists no group in the claim '%s'. Join a group, or check admin.oidc.groups-claim and scopes. Keycloak needs a Group Membership mapper"
                   .formatted(name, settings.groupsClaim())
@@ -97,7 +97,7 @@ final class SignOnSessions {
                   .formatted(
                       name, String.join(", ", groups.stream().limit(GROUPS_SHOWN_MAX).toList()));
       int more = groups.size() - GROUPS_SHOWN_MAX;
-      throw ApiException.forbidden(more > 0 ? why + " and " + more + " more" : why);
+      throw ApiException.forbidden(more > 0 ? reason + " and " + more + " more" : reason);
     }
     Instant now = clock.instant();
     makeRoom(subject, now);
@@ -128,7 +128,7 @@ final class SignOnSessions {
       return List.of();
     }
     return groupsOf(settings, claims).stream()
-        .filter(one -> settings.roleOf(List.of(one)) != null)
+        .filter(group -> settings.roleOf(List.of(group)) != null)
         .distinct()
         .toList();
   }
@@ -159,7 +159,7 @@ final class SignOnSessions {
         switch (JwtSource.claim(claims, settings.groupsClaim())) {
           case List<?> list -> list;
           case Map<?, ?> byName -> byName.keySet(); // as Zitadel sends roles
-          case String one -> List.of(one);
+          case String group -> List.of(group);
           case null, default -> List.of();
         };
     return groups.stream().filter(Objects::nonNull).map(Object::toString).toList();
@@ -170,9 +170,9 @@ final class SignOnSessions {
     var all = sessions.all().entrySet();
     sessions.dropAll(
         Stream.concat(
-                all.stream().filter(one -> !now.isBefore(one.getValue().expiresAt)),
+                all.stream().filter(entry -> !now.isBefore(entry.getValue().expiresAt)),
                 all.stream()
-                    .filter(one -> one.getValue().subject.equals(subject))
+                    .filter(entry -> entry.getValue().subject.equals(subject))
                     .sorted(
                         Map.Entry.comparingByValue(
                             Comparator.comparing(Stored::expiresAt).reversed()))
@@ -215,9 +215,9 @@ final class SignOnSessions {
     return session.client.equals(clientOf(settings));
   }
 
-  boolean isOverdue(Grant grant, Duration by) {
+  boolean isOverdue(Grant grant, Duration grace) {
     return settings.recheck().isPositive()
-        && store.logTimeMillis() - grant.checkedMillis >= settings.recheck().plus(by).toMillis();
+        && store.logTimeMillis() - grant.checkedMillis >= settings.recheck().plus(grace).toMillis();
   }
 
   void end(String tokenId) {

@@ -98,9 +98,9 @@ class OidcProviderTest {
     return requireNonNull(requests.get(path));
   }
 
-  private static String signed(ECKey with, JWTClaimsSet claims) throws JOSEException {
+  private static String signed(ECKey signingKey, JWTClaimsSet claims) throws JOSEException {
     var token = new SignedJWT(new JWSHeader(JWSAlgorithm.ES256), claims);
-    token.sign(new ECDSASigner(with));
+    token.sign(new ECDSASigner(signingKey));
     return token.serialize();
   }
 
@@ -126,9 +126,9 @@ class OidcProviderTest {
     return person.claims();
   }
 
-  private static void fails(ThrowingCallable call, int status, String words) {
+  private static void fails(ThrowingCallable call, int status, String expectedMessage) {
     assertThatThrownBy(call)
-        .hasMessageContaining(words)
+        .hasMessageContaining(expectedMessage)
         .isInstanceOfSatisfying(
             ApiException.class, e -> assertThat(e.problem().status()).isEqualTo(status));
   }
@@ -163,8 +163,8 @@ class OidcProviderTest {
         "{'exp': null}",
         "{'sub': null}"
       })
-  void only_a_token_for_this_sign_in_counts(String wrong) {
-    fails(() -> signIn(wrong), 401, "ID token is not valid");
+  void only_a_token_for_this_sign_in_counts(String invalidClaims) {
+    fails(() -> signIn(invalidClaims), 401, "ID token is not valid");
   }
 
   @Test
@@ -275,11 +275,12 @@ class OidcProviderTest {
 
   @ParameterizedTest
   @CsvSource({"login_required, true", "invalid_scope, false"})
-  void the_scope_of_another_client_is_not_asked_for(String error, boolean asks) throws Exception {
+  void the_scope_of_another_client_is_not_asked_for(String error, boolean requestsScope)
+      throws Exception {
     metadata.put("scopes_supported", List.of("groups"));
     redirect = "https://example.com/sso?error=" + error;
 
-    assertThat(provider.start(false).url().contains("groups")).isEqualTo(asks);
+    assertThat(provider.start(false).url().contains("groups")).isEqualTo(requestsScope);
   }
 
   @Test
@@ -289,7 +290,7 @@ class OidcProviderTest {
 
     assertThat(requests.values())
         .hasSize(4)
-        .allMatch(one -> one.url().startsWith("https://inner:8443/"));
+        .allMatch(request -> request.url().startsWith("https://inner:8443/"));
     assertThat(provider.start(false).url()).startsWith(ISSUER);
   }
 

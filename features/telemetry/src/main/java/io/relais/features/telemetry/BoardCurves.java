@@ -66,26 +66,27 @@ final class BoardCurves {
 
   /// @param current the current values of the board's tiles, which decide the kind of each curve
   List<OfTile> of(Board board, List<BoardValues.Tile> current) {
-    long begun = clock.nanos();
+    long startNanos = clock.nanos();
     recent
         .values()
         .removeIf(
             result ->
                 result.isDone()
-                    && (result.isCompletedExceptionally() || begun - result.join().untilNanos > 0));
-    var own = new CompletableFuture<Recent>();
-    CompletableFuture<Recent> shared = recent.putIfAbsent(board, own);
+                    && (result.isCompletedExceptionally()
+                        || startNanos - result.join().untilNanos > 0));
+    var created = new CompletableFuture<Recent>();
+    CompletableFuture<Recent> shared = recent.putIfAbsent(board, created);
     return (shared == null
-            ? own.completeAsync(() -> query(board, current, begun), Runnable::run)
+            ? created.completeAsync(() -> query(board, current, startNanos), Runnable::run)
             : shared)
         .join()
         .tiles;
   }
 
-  private Recent query(Board board, List<BoardValues.Tile> current, long begun) {
+  private Recent query(Board board, List<BoardValues.Tile> current, long startNanos) {
     // A board that stays open must not cause further syncs. Only its first reading forces one.
-    lastReadNanos.values().removeIf(nanos -> begun - nanos > OPEN_NANOS);
-    flush.accept(BoardReader.measurementsOf(board), lastReadNanos.put(board, begun) == null);
+    lastReadNanos.values().removeIf(nanos -> startNanos - nanos > OPEN_NANOS);
+    flush.accept(BoardReader.measurementsOf(board), lastReadNanos.put(board, startNanos) == null);
     sparklines.values().removeIf(sparkline -> sparkline.untilMillis < clock.millis());
 
     Set<String> cardsWithoutSparkline = cardDevices(board);
@@ -103,7 +104,8 @@ final class BoardCurves {
     }
     // A board that is slow to read is read less often.
     return new Recent(
-        tiles, begun + Math.max(TimeUnit.SECONDS.toNanos(1), 4 * (clock.nanos() - begun)));
+        tiles,
+        startNanos + Math.max(TimeUnit.SECONDS.toNanos(1), 4 * (clock.nanos() - startNanos)));
   }
 
   /// The devices whose card gets one sparkline.
@@ -173,9 +175,9 @@ final class BoardCurves {
     var key =
         new StoredField(
             tile.measurement(), tile.field(), requireNonNullElse(tile.tags(), List.of()));
-    Sparkline known = sparklines.get(key);
-    if (known != null) {
-      return known.points;
+    Sparkline cached = sparklines.get(key);
+    if (cached != null) {
+      return cached.points;
     }
     List<List<Object>> points = points(tile, "mean", DAY_SECONDS, now);
     long age = points.isEmpty() ? DAY_SECONDS : (now - millis(points.getFirst())) / 1_000 + 60;

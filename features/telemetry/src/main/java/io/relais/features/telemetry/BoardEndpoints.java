@@ -181,73 +181,73 @@ final class BoardEndpoints {
     return new DeclaredBoards(boards, linkHashes, choices, this::check);
   }
 
-  private void check(Board.Tile tile, String at, FieldCheck check) {
-    check.require(tile.kind() != null, at + "kind", "is missing; write chart or value");
+  private void check(Board.Tile tile, String prefix, FieldCheck check) {
+    check.require(tile.kind() != null, prefix + "kind", "is missing; write chart or value");
     boolean hasLiveTitle = tile.device() != null && "".equals(tile.title());
     if (!hasLiveTitle) {
-      text(check, at + "title", tile.title());
+      text(check, prefix + "title", tile.title());
     }
     boolean isCompact = tile.size() == Board.Size.COMPACT;
     check
         .require(
             !isCompact || (tile.device() != null && tile.kind() == Board.Kind.VALUE),
-            at + "size",
+            prefix + "size",
             "can be compact only for a device value")
         .require(
             !isCompact || store.hasFormat(ClusterFormats.FIFTH),
-            at + "size",
+            prefix + "size",
             "cannot be compact: " + Store.NOT_FINALIZED)
         .require(
             !hasLiveTitle || store.hasFormat(ClusterFormats.FIFTH),
-            at + "title",
+            prefix + "title",
             "cannot be empty: " + Store.NOT_FINALIZED);
     if (tile.device() == null || !"".equals(tile.measurement()) || !"".equals(tile.field())) {
-      text(check, at + "measurement", tile.measurement());
-      text(check, at + "field", tile.field());
+      text(check, prefix + "measurement", tile.measurement());
+      text(check, prefix + "field", tile.field());
     }
-    Optional.ofNullable(tile.room()).ifPresent(room -> text(check, at + "room", room));
+    Optional.ofNullable(tile.room()).ifPresent(room -> text(check, prefix + "room", room));
     check
         .require(
             tile.device() == null
                 ? tile.entity() == null
                 : tile.entity() != null && tile.device().length() + tile.entity().length() <= 2_000,
-            at + "entity",
+            prefix + "entity",
             "must be the ID of one of the device's values, and must be set together with device")
         .require(
             requireNonNullElse(tile.staleSeconds(), 1L) > 0
                 && requireNonNullElse(tile.staleSeconds(), 1L) < 1L << 32,
-            at + "staleSeconds",
+            prefix + "staleSeconds",
             "must be between 1 and 4294967295")
         .require(
             store.hasFormat(ClusterFormats.FOURTH)
                 || Stream.of(tile.size(), tile.room(), tile.device(), tile.staleSeconds())
                     .allMatch(Objects::isNull),
-            at + "device",
+            prefix + "device",
             "cannot be set, and neither can size, room or staleSeconds: " + Store.NOT_FINALIZED);
-    Optional.ofNullable(tile.unit()).ifPresent(unit -> text(check, at + "unit", unit));
+    Optional.ofNullable(tile.unit()).ifPresent(unit -> text(check, prefix + "unit", unit));
     list(
         check,
-        at + "tags",
+        prefix + "tags",
         tile.tags(),
-        one -> Rule.isName(one) && one.indexOf(':') > 0,
+        tag -> Rule.isName(tag) && tag.indexOf(':') > 0,
         "tags like site:lyon");
-    list(check, at + "states", tile.states(), Rule::isName, "words");
-    list(check, at + "thresholds", tile.thresholds(), Double::isFinite, "numbers");
+    list(check, prefix + "states", tile.states(), Rule::isName, "words");
+    list(check, prefix + "thresholds", tile.thresholds(), Double::isFinite, "numbers");
     long seconds = requireNonNullElse(tile.rangeSeconds(), 60L);
     check.require(
         seconds >= 60 && seconds <= TimeUnit.DAYS.toSeconds(3_650),
-        at + "rangeSeconds",
+        prefix + "rangeSeconds",
         "must be between a minute and ten years");
     String aggregate = requireNonNullElse(tile.aggregate(), "mean");
     check.require(
         Query.isAggregate(aggregate) && !aggregate.equals("none"),
-        at + "aggregate",
+        prefix + "aggregate",
         "must be mean, time-weighted-mean, min, max, last, count, sum, increase, or p1 to p99");
     check.require(
         !aggregate.equals(Query.TIME_WEIGHTED_MEAN) || store.hasFormat(ClusterFormats.FIFTH),
-        at + "aggregate",
+        prefix + "aggregate",
         "cannot be time-weighted-mean: " + Store.NOT_FINALIZED);
-    var unused = Times.zone(at + "timeZone", tile.timeZone());
+    var unused = Times.zone(prefix + "timeZone", tile.timeZone());
   }
 
   private static void text(FieldCheck check, String field, @Nullable String text) {
@@ -258,13 +258,17 @@ final class BoardEndpoints {
   }
 
   private static <T> void list(
-      FieldCheck check, String field, @Nullable List<T> list, Predicate<T> fits, String what) {
+      FieldCheck check,
+      String field,
+      @Nullable List<T> list,
+      Predicate<T> fits,
+      String description) {
     check.require(
         list == null
             || (list.size() <= LIST_MAX
-                && list.stream().allMatch(one -> one != null && fits.test(one))),
+                && list.stream().allMatch(item -> item != null && fits.test(item))),
         field,
-        "must be up to " + LIST_MAX + " " + what);
+        "must be up to " + LIST_MAX + " " + description);
   }
 
   private void setStart(String name, boolean isStart) {
@@ -303,9 +307,9 @@ final class BoardEndpoints {
   private BoardValues wall(Call call) {
     String hash = BearerTokens.hash(requireNonNullElse(ApiRouter.bearerToken(call.exchange()), ""));
     return linkHashes.all().entrySet().stream()
-        .filter(one -> one.getValue().equals(hash))
+        .filter(link -> link.getValue().equals(hash))
         .findFirst()
-        .map(one -> reader.read(get(one.getKey()), devices.apply(null), withCurves(call)))
+        .map(link -> reader.read(get(link.getKey()), devices.apply(null), withCurves(call)))
         .orElseThrow(() -> ApiException.unauthorized("This link is unknown or has been revoked"));
   }
 }

@@ -56,41 +56,41 @@ final class BoardReader {
     List<BoardValues.Tile> tiles = new ArrayList<>();
     // The queries can take seconds, so the values are read again.
     for (BoardValues.Tile values : currentValues(board, devices)) {
-      BoardCurves.OfTile own = drawn.get(tiles.size());
+      BoardCurves.OfTile tileCurves = drawn.get(tiles.size());
       tiles.add(
           new BoardValues.Tile(
               values.latest(),
-              own.curves(),
+              tileCurves.curves(),
               values.alarms(),
-              values.problem() == null ? own.problem() : values.problem(),
-              own.sparkline(),
+              values.problem() == null ? tileCurves.problem() : values.problem(),
+              tileCurves.sparkline(),
               values.live()));
     }
     return new BoardValues(board, tiles);
   }
 
-  private static Board.Tile withHistory(Board.Tile of, TileDevices devices) {
-    StoredField stored = of.measurement().isEmpty() ? devices.historyOf(of) : null;
+  private static Board.Tile withHistory(Board.Tile tile, TileDevices devices) {
+    StoredField stored = tile.measurement().isEmpty() ? devices.historyOf(tile) : null;
     return stored == null
-        ? of
+        ? tile
         : new Board.Tile(
-            of.kind(),
-            of.title(),
+            tile.kind(),
+            tile.title(),
             stored.measurement(),
             stored.field(),
             stored.tags(),
-            of.unit(),
-            of.rangeSeconds(),
-            of.aggregate(),
-            of.timeZone(),
-            of.thresholds(),
-            of.band(),
-            of.states(),
-            of.size(),
-            of.room(),
-            of.device(),
-            of.entity(),
-            of.staleSeconds());
+            tile.unit(),
+            tile.rangeSeconds(),
+            tile.aggregate(),
+            tile.timeZone(),
+            tile.thresholds(),
+            tile.band(),
+            tile.states(),
+            tile.size(),
+            tile.room(),
+            tile.device(),
+            tile.entity(),
+            tile.staleSeconds());
   }
 
   private List<BoardValues.Tile> currentValues(Board board, TileDevices devices) {
@@ -140,7 +140,8 @@ final class BoardReader {
   private static boolean shows(Board.Tile tile, List<LatestValues> latest, StoredField watched) {
     return watched.measurement().equalsIgnoreCase(tile.measurement())
         && (watched.field().isEmpty() || watched.field().equals(tile.field()))
-        && latest.stream().anyMatch(one -> StoredField.tagsOf(one.tags()).equals(watched.tags()));
+        && latest.stream()
+            .anyMatch(series -> StoredField.tagsOf(series.tags()).equals(watched.tags()));
   }
 
   static Set<String> measurementsOf(Board board) {

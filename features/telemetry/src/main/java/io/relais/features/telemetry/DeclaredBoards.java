@@ -45,11 +45,11 @@ record DeclaredBoards(
   }
 
   @Override
-  public void plan(Map<String, JsonNode> wanted, Set<String> removed, ChangeSet changes) {
+  public void plan(Map<String, JsonNode> desired, Set<String> removed, ChangeSet changes) {
     Set<String> starts = new TreeSet<>();
     Set<String> noStarts = new HashSet<>(removed);
     changes.each(
-        wanted,
+        desired,
         Entry.class,
         (name, given) -> {
           var board = new Board(null, given.tiles, null, null);
@@ -73,7 +73,7 @@ record DeclaredBoards(
         changes.add(() -> linkHashes.change(name, null));
       }
     }
-    Declarable.requireAtMost(BoardEndpoints.BOARDS_MAX, boards.ids(), wanted.keySet(), removed);
+    Declarable.requireAtMost(BoardEndpoints.BOARDS_MAX, boards.ids(), desired.keySet(), removed);
     new FieldCheck()
         .require(starts.size() < 2, "", "can have only one start board, but has " + starts)
         .throwIfAny();

@@ -60,7 +60,7 @@ final class DeviceRuleStore {
   /// The name of a rule that differs from this one only in case, and so has the same measurement.
   Optional<String> namesake(String name) {
     return documents.ids().stream()
-        .filter(one -> one.equalsIgnoreCase(name) && !one.equals(name))
+        .filter(id -> id.equalsIgnoreCase(name) && !id.equals(name))
         .findAny();
   }
 

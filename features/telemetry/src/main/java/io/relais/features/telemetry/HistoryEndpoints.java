@@ -172,9 +172,9 @@ final class HistoryEndpoints {
             "Whether each series begins with its last value before the range");
   }
 
-  private <T extends @Nullable Object> T ask(Asking<T> question) {
+  private <T extends @Nullable Object> T ask(Asking<T> task) {
     try {
-      return question.ask(telemetry.queries());
+      return task.ask(telemetry.queries());
     } catch (QueryException e) {
       throw ApiException.badRequest(String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -199,7 +199,7 @@ final class HistoryEndpoints {
 
   private NavigableMap<String, Measurement> byName() {
     var all = new TreeMap<String, Measurement>(String.CASE_INSENSITIVE_ORDER);
-    ask(Queries::measurements).forEach(one -> all.put(one.name(), one));
+    ask(Queries::measurements).forEach(measurement -> all.put(measurement.name(), measurement));
     return all;
   }
 
@@ -210,47 +210,49 @@ final class HistoryEndpoints {
         all.navigableKeySet(),
         call,
         name -> {
-          Measurement one = requireNonNull(all.get(name));
+          Measurement measurement = requireNonNull(all.get(name));
           return new io.relais.api.Measurement(
               name,
-              names(one, Column.Kind.TAG),
-              names(one, Column.Kind.NUMBER),
-              names(one, Column.Kind.TEXT),
-              one.series().size());
+              names(measurement, Column.Kind.TAG),
+              names(measurement, Column.Kind.NUMBER),
+              names(measurement, Column.Kind.TEXT),
+              measurement.series().size());
         });
   }
 
-  private static List<String> names(Measurement of, Column.Kind kind) {
-    return of.columns(kind).stream().map(Column::name).toList();
+  private static List<String> names(Measurement measurement, Column.Kind kind) {
+    return measurement.columns(kind).stream().map(Column::name).toList();
   }
 
-  private <T> Items<T> page(Call call, BiFunction<String, Series, T> told) {
+  private <T> Items<T> page(Call call, BiFunction<String, Series, T> toApi) {
     record Found(String measurement, Series series) {}
     String[] after = Objects.requireNonNullElse(call.cursor(), "").split("/", 2);
-    String wanted = Objects.requireNonNullElse(call.query("measurement"), "");
-    Predicate<String> holding = call.holding("filter");
+    String requested = Objects.requireNonNullElse(call.query("measurement"), "");
+    Predicate<String> containsText = call.holding("filter");
     TagFilter tags = tags(call);
-    flush(wanted);
+    flush(requested);
     List<Found> found =
         byName().tailMap(after[0]).values().stream()
-            .filter(one -> wanted.isEmpty() || one.name().equalsIgnoreCase(wanted))
-            .flatMap(
-                one ->
-                    (after.length == 2 && one.name().equals(after[0])
-                            ? one.series().tailMap(after[1], false)
-                            : one.series())
-                        .values().stream().map(series -> new Found(one.name(), series)))
             .filter(
-                one ->
-                    (holding.test(one.measurement) || holding.test(one.series.key()))
-                        && tags.matches(one.series))
+                measurement ->
+                    requested.isEmpty() || measurement.name().equalsIgnoreCase(requested))
+            .flatMap(
+                measurement ->
+                    (after.length == 2 && measurement.name().equals(after[0])
+                            ? measurement.series().tailMap(after[1], false)
+                            : measurement.series())
+                        .values().stream().map(series -> new Found(measurement.name(), series)))
+            .filter(
+                item ->
+                    (containsText.test(item.measurement) || containsText.test(item.series.key()))
+                        && tags.matches(item.series))
             .limit(call.limit() + 1L)
             .toList();
     return Pages.first(
         found,
         call,
-        one -> one.measurement + "/" + one.series.key(),
-        one -> told.apply(one.measurement, one.series));
+        item -> item.measurement + "/" + item.series.key(),
+        item -> toApi.apply(item.measurement, item.series));
   }
 
   private static io.relais.api.Series described(String measurement, Series series) {
@@ -375,7 +377,9 @@ final class HistoryEndpoints {
         telemetry.upTo(query.measurement()); // first, so that the answer has at least this
     var found = ask(queries -> queries.curves(query));
     return new Curves(
-        found.series().stream().map(one -> new Curves.Curve(one.tags(), one.points())).toList(),
+        found.series().stream()
+            .map(curve -> new Curves.Curve(curve.tags(), curve.points()))
+            .toList(),
         Instant.ofEpochMilli(query.fromMillis()),
         Instant.ofEpochMilli(query.belowMillis()),
         query.isRaw() ? 0 : query.stepMillis(),

@@ -104,8 +104,8 @@ final class HistoryImportEndpoints {
         .anyMatch(rule -> rule.isDatabase() && rule.name().equals(name))) {
       RuleDatabases.requireFinalized(telemetry);
     }
-    Import into = telemetry.importTo(name, call.flag("replace"));
-    if (into == null) {
+    Import importer = telemetry.importTo(name, call.flag("replace"));
+    if (importer == null) {
       throw ApiException.notFound(
           "No data rule '"
               + name
@@ -113,7 +113,7 @@ final class HistoryImportEndpoints {
     }
     try {
       HistoryImport result =
-          into.run(call.exchange().getRequestBody(), options, call.flag("dryRun"));
+          importer.run(call.exchange().getRequestBody(), options, call.flag("dryRun"));
       if (!call.flag("dryRun")) {
         audit.note(
             call,

@@ -64,7 +64,7 @@ final class PayloadViewer implements MessageInspector.Viewer {
     }
     rules = settings.rules();
     return byFilter.entrySet().stream()
-        .filter(one -> Topics.matches(one.getKey(), topic))
+        .filter(entry -> Topics.matches(entry.getKey(), topic))
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(standard);

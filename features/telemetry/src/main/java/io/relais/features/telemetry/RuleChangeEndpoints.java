@@ -158,7 +158,9 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     ZoneId zone = Times.zone("timeZone", request.timeZone());
     TelemetrySettings settings = telemetry.settings();
     List<String> taken =
-        settings.rules().stream().map(one -> one.name().toLowerCase(Locale.ROOT)).toList();
+        settings.rules().stream()
+            .map(existingRule -> existingRule.name().toLowerCase(Locale.ROOT))
+            .toList();
     Map<String, Boolean> answers = new HashMap<>();
     call.repeated("yes").forEach(id -> answers.put(id, true));
     call.repeated("no").forEach(id -> answers.put(id, false));
@@ -389,7 +391,9 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     } catch (InvalidSettings e) {
       throw new RunningConfiguration.ConfigRejectedException(
           e.violations().stream()
-              .map(one -> new FieldError(one.key(), one.key() + " " + one.message()))
+              .map(
+                  violation ->
+                      new FieldError(violation.key(), violation.key() + " " + violation.message()))
               .toList());
     } catch (InvalidConfiguration e) {
       throw new RunningConfiguration.ConfigRejectedException(e);

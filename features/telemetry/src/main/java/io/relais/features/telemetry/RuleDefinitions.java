@@ -74,19 +74,19 @@ final class RuleDefinitions {
         });
   }
 
-  private static @Nullable Object written(Type wanted, @Nullable Object value) {
+  private static @Nullable Object written(Type targetType, @Nullable Object value) {
     return switch (value) {
       case Duration duration -> duration.toSeconds();
       case ZoneId zone -> zone.getId();
       case TimeUnit unit -> UNITS.get(unit);
       case Enum<?> choice when choice.name().equals("AUTO") -> null;
       case Enum<?> choice -> choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
-      case String text when wanted.equals(JsonNode.class) ->
+      case String text when targetType.equals(JsonNode.class) ->
           JsonNodeFactory.instance.stringNode(text);
-      case Record part -> definition((Class<?>) wanted, Conversion.components(part));
+      case Record part -> definition((Class<?>) targetType, Conversion.components(part));
       case Map<?, ?> pairs -> written(pairs);
       case List<?> items -> {
-        Type element = ((ParameterizedType) wanted).getActualTypeArguments()[0];
+        Type element = ((ParameterizedType) targetType).getActualTypeArguments()[0];
         yield items.stream().map(item -> written(element, item)).toList();
       }
       case null, default -> value;

@@ -104,7 +104,7 @@ final class RulePreviews {
         Points points = reader.read(arrival, payload, false);
         Optional.ofNullable(points.problem()).ifPresent(leftOut::add);
         Optional.ofNullable(points.notice())
-            .filter(one -> !one.reason().equals("no-point"))
+            .filter(notice -> !notice.reason().equals("no-point"))
             .ifPresent(leftOut::add);
         rows = ShownPoints.rows(points.points());
       }

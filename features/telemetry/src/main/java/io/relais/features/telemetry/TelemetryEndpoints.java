@@ -84,34 +84,34 @@ record TelemetryEndpoints(
   private Items<TelemetryRule> rules(Call call) {
     telemetry.flushAll(unused -> true);
     var all = new TreeMap<String, RuleStatus>();
-    telemetry.rules().forEach(one -> all.put(one.rule().name(), one));
+    telemetry.rules().forEach(status -> all.put(status.rule().name(), status));
     String name = call.query("name");
     String topic = call.query("topic");
     all.values()
         .removeIf(
-            one ->
-                (name != null && !one.rule().name().equals(name))
-                    || (topic != null && !NamedFilter.of(one.rule()).matches(topic)));
+            status ->
+                (name != null && !status.rule().name().equals(name))
+                    || (topic != null && !NamedFilter.of(status.rule()).matches(topic)));
     return Pages.of(all.navigableKeySet(), call, key -> told(requireNonNull(all.get(key))));
   }
 
-  private TelemetryRule told(RuleStatus one) {
-    String name = one.rule().name();
-    LastError error = one.errors().last();
+  private TelemetryRule told(RuleStatus status) {
+    String name = status.rule().name();
+    LastError error = status.errors().last();
     return new TelemetryRule(
         name,
-        RuleDefinitions.of(one.rule()),
+        RuleDefinitions.of(status.rule()),
         configuration.setElsewhere("telemetry.rules." + name),
-        one.received(),
-        one.written(),
-        one.failed(),
-        one.backlog(),
-        one.backlogBytes(),
-        one.lost(),
-        one.errors().counts(),
+        status.received(),
+        status.written(),
+        status.failed(),
+        status.backlog(),
+        status.backlogBytes(),
+        status.lost(),
+        status.errors().counts(),
         error == null ? null : error.message(),
         error == null ? null : error.at(),
-        one.rule().republish() == null ? null : one.republished());
+        status.rule().republish() == null ? null : status.republished());
   }
 
   private Items<UnreadMessage> failures(Call call) {
@@ -119,26 +119,26 @@ record TelemetryEndpoints(
     telemetry.flushAll(name::equals);
     RuleStatus rule =
         telemetry.rules().stream()
-            .filter(one -> one.rule().name().equals(name))
+            .filter(status -> status.rule().name().equals(name))
             .findFirst()
             .orElseThrow(() -> ApiException.notFound("There is no data rule '" + name + "'"));
     return FailureEndpoints.toApi(rule.errors().unread());
   }
 
-  private TelemetrySink told(SinkStatus one) {
-    LastError error = one.lastError();
+  private TelemetrySink told(SinkStatus status) {
+    LastError error = status.lastError();
     return new TelemetrySink(
-        one.name(),
-        one.type(),
-        one.address(),
-        configuration.setElsewhere("telemetry.sinks." + one.name()),
-        one.rules(),
-        one.failing(),
-        one.received(),
-        one.written(),
-        one.rejected(),
-        one.backlog(),
-        one.lost(),
+        status.name(),
+        status.type(),
+        status.address(),
+        configuration.setElsewhere("telemetry.sinks." + status.name()),
+        status.rules(),
+        status.failing(),
+        status.received(),
+        status.written(),
+        status.rejected(),
+        status.backlog(),
+        status.lost(),
         error == null ? null : error.message(),
         error == null ? null : error.at(),
         store.node());
@@ -149,10 +149,10 @@ record TelemetryEndpoints(
     ClusterView cluster = store.cluster();
     String leader = cluster == null ? null : cluster.leader();
     Map<String, TelemetrySink> chosen = new TreeMap<>();
-    for (TelemetrySink one : all) {
+    for (TelemetrySink sink : all) {
       chosen.merge(
-          one.name().equals(Rule.HISTORY) ? " " + one.node() : one.name(),
-          one,
+          sink.name().equals(Rule.HISTORY) ? " " + sink.node() : sink.name(),
+          sink,
           (first, next) -> next.node().equals(leader) ? next : first);
     }
     return List.copyOf(chosen.values());

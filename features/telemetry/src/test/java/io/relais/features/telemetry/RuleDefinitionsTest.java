@@ -51,7 +51,7 @@ class RuleDefinitionsTest {
 
   @Test
   void defaults_are_shown_only_for_fields_that_the_first_clients_know() {
-    String given =
+    String definition =
         """
         {"filter": "a", "fields": [{"from": "t"}], "alarms": [{"name": "off", "silenceSeconds": 9}]}
         """;
@@ -64,11 +64,12 @@ class RuleDefinitionsTest {
                      "durationSeconds": 0, "silenceSeconds": 9}]}
         """;
 
-    assertThat(shown(given)).isEqualTo(Json.MAPPER.readTree(expected));
+    assertThat(shown(definition)).isEqualTo(Json.MAPPER.readTree(expected));
   }
 
-  private static JsonNode shown(String given) {
-    JsonNode setting = RuleDefinitions.setting(Json.MAPPER.readValue(given, RuleDefinition.class));
+  private static JsonNode shown(String definition) {
+    JsonNode setting =
+        RuleDefinitions.setting(Json.MAPPER.readValue(definition, RuleDefinition.class));
     Rule rule = ConfigurationLoader.rule("air", setting).rule("air");
     return Json.MAPPER.readTree(Json.MAPPER.writeValueAsString(RuleDefinitions.of(rule)));
   }

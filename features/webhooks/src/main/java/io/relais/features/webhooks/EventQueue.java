@@ -19,28 +19,28 @@ final class EventQueue {
   private long end;
 
   /// @return false if it does not fit
-  boolean offer(Occurrence one, int sizeMax) {
+  boolean offer(Occurrence occurrence, int sizeMax) {
     long events = size.incrementAndGet();
-    if (bytes.addAndGet(one.message.bytes()) > BYTES_MAX || events > sizeMax) {
-      release(one);
+    if (bytes.addAndGet(occurrence.message.bytes()) > BYTES_MAX || events > sizeMax) {
+      release(occurrence);
       return false;
     }
-    arrived.add(one);
+    arrived.add(occurrence);
     return true;
   }
 
-  private void release(Occurrence one) {
-    bytes.addAndGet(-one.message.bytes());
+  private void release(Occurrence occurrence) {
+    bytes.addAndGet(-occurrence.message.bytes());
     size.decrementAndGet();
   }
 
   /// Numbers what has arrived.
   void collect() {
-    for (Occurrence one = arrived.poll(); one != null; one = arrived.poll()) {
-      if (one.isRepetition()) {
-        release(one);
+    for (Occurrence occurrence = arrived.poll(); occurrence != null; occurrence = arrived.poll()) {
+      if (occurrence.isRepetition()) {
+        release(occurrence);
       } else {
-        numbered.put(end++, one);
+        numbered.put(end++, occurrence);
       }
     }
   }

@@ -86,36 +86,36 @@ public final class Webhook implements AutoCloseable {
   public void change(
       WebhookSettings next, BiConsumer<String, Tap> tap, BiConsumer<String, Tap> untap) {
     settings = next;
-    List<Tapped> wanted = new ArrayList<>();
+    List<Tapped> desiredTaps = new ArrayList<>();
     for (WebhookEvent event : next.events()) {
       String topic = event.topic();
       List<String> filters =
           next.scope().brokerFilters(topic == null ? next.topics() : List.of(topic));
       for (int i = 0; i < filters.size(); i++) {
-        wanted.add(new Tapped(this, filters.get(i), event, filters.subList(0, i)));
+        desiredTaps.add(new Tapped(this, filters.get(i), event, filters.subList(0, i)));
       }
     }
-    for (Tapped one : wanted) {
-      if (!taps.contains(one)) {
-        taps.add(one);
-        tap.accept(one.filter, one);
+    for (Tapped tapped : desiredTaps) {
+      if (!taps.contains(tapped)) {
+        taps.add(tapped);
+        tap.accept(tapped.filter, tapped);
       }
     }
     taps.stream()
-        .filter(one -> !wanted.contains(one))
-        .forEach(one -> untap.accept(one.filter, one));
-    taps.retainAll(wanted);
+        .filter(tapped -> !desiredTaps.contains(tapped))
+        .forEach(tapped -> untap.accept(tapped.filter, tapped));
+    taps.retainAll(desiredTaps);
   }
 
   /// Ends a webhook that is no longer configured.
   public void remove(BiConsumer<String, Tap> untap) {
-    taps.forEach(one -> untap.accept(one.filter, one));
+    taps.forEach(tapped -> untap.accept(tapped.filter, tapped));
     close();
   }
 
   /// Runs on a loop.
-  private void offer(Occurrence one) {
-    if (!queue.offer(one, settings.queueEvents())) {
+  private void offer(Occurrence occurrence) {
+    if (!queue.offer(occurrence, settings.queueEvents())) {
       queueFull.incrementAndGet();
     } else {
       worker.wake();
@@ -127,10 +127,10 @@ public final class Webhook implements AutoCloseable {
 
     @Override
     public Duration step() throws InterruptedException {
-      WebhookSettings wanted = settings;
-      if (!sender.settings.equals(wanted)) {
+      WebhookSettings latestSettings = settings;
+      if (!sender.settings.equals(latestSettings)) {
         client.close();
-        open(wanted);
+        open(latestSettings);
       }
       Duration pause = sender.step();
       outage.see(problem());
@@ -143,9 +143,9 @@ public final class Webhook implements AutoCloseable {
     }
   }
 
-  private void open(WebhookSettings wanted) {
-    client = new WebhookClient(wanted);
-    sender = new WebhookSender(wanted, queue, tally, client::post, clock);
+  private void open(WebhookSettings newSettings) {
+    client = new WebhookClient(newSettings);
+    sender = new WebhookSender(newSettings, queue, tally, client::post, clock);
   }
 
   // ---- for any thread
@@ -194,8 +194,8 @@ public final class Webhook implements AutoCloseable {
   /// @return what has answered
   /// @throws IOException with a message for operators
   public String test() throws IOException, InterruptedException {
-    try (var trial = new WebhookClient(settings)) {
-      if (trial.post(List.of()) instanceof Bisector.Refused refused) {
+    try (var testClient = new WebhookClient(settings)) {
+      if (testClient.post(List.of()) instanceof Bisector.Refused refused) {
         throw new IOException(refused.reason());
       }
       return "The service accepts an empty list of events";

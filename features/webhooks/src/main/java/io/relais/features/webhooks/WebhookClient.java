@@ -49,7 +49,7 @@ final class WebhookClient implements AutoCloseable {
               : e.getCause() == null ? e.getMessage() : WebService.problem(e.getCause()),
           e);
     }
-    return answer.outcome(said -> "it responded with status " + said.status());
+    return answer.outcome(response -> "it responded with status " + response.status());
   }
 
   @Override

@@ -49,13 +49,13 @@ record WebhookEndpoints(Webhooks webhooks, String node, AuditLog audit, Clock cl
     return Probe.timed(clock, webhook::test);
   }
 
-  private io.relais.api.Webhook told(Webhook one) {
-    WebhookState state = one.state();
+  private io.relais.api.Webhook told(Webhook webhook) {
+    WebhookState state = webhook.state();
     return new io.relais.api.Webhook(
-        one.settings().name(),
-        WebService.shown(one.settings().url()),
-        one.settings().events().stream().map(WebhookEvent::label).toList(),
-        one.settings().topics(),
+        webhook.settings().name(),
+        WebService.shown(webhook.settings().url()),
+        webhook.settings().events().stream().map(WebhookEvent::label).toList(),
+        webhook.settings().topics(),
         state.queued(),
         state.sent(),
         state.retries(),

@@ -138,7 +138,7 @@ final class WebhookSender {
       case SKIP -> onSkipped(events.getFirst(), ((Answer.Failure) answer).why());
       case SETTLE -> {
         tally.sent.addAndGet((long) events.size() - refusals.size());
-        refusals.forEach((event, why) -> onDropped(event, why, tally.refused));
+        refusals.forEach((event, reason) -> onDropped(event, reason, tally.refused));
       }
     }
     if (verdict != Verdict.KEEP) {
@@ -165,9 +165,9 @@ final class WebhookSender {
     tally.lastError = new LastError(problem, clock.instant());
     boolean isRefused = delivery.state() == DeliveryMachine.State.REFUSED;
     if (++attempts == settings.attempts()) {
-      String why = "%s, after %d attempts".formatted(problem, attempts);
+      String reason = "%s, after %d attempts".formatted(problem, attempts);
       removeBelow(attemptedBelow)
-          .forEach(event -> onDropped(event, why, isRefused ? tally.refused : tally.failed));
+          .forEach(event -> onDropped(event, reason, isRefused ? tally.refused : tally.failed));
       attempts = 0;
       delivery.resume();
     }
@@ -186,18 +186,18 @@ final class WebhookSender {
     return removed;
   }
 
-  private void onDropped(Occurrence event, String why, AtomicLong counter) {
-    tally.failures.onRefused(event.message.topic(), event.message.payload(), why);
-    tally.lastError = new LastError(why, clock.instant());
+  private void onDropped(Occurrence event, String reason, AtomicLong counter) {
+    tally.failures.onRefused(event.message.topic(), event.message.payload(), reason);
+    tally.lastError = new LastError(reason, clock.instant());
     counter.incrementAndGet();
     if (dropLog.tryStart()) {
-      LOG.warn("The webhook {} is dropping events: {}", settings.name(), why);
+      LOG.warn("The webhook {} is dropping events: {}", settings.name(), reason);
     }
   }
 
-  private void onSkipped(Occurrence event, String why) {
+  private void onSkipped(Occurrence event, String reason) {
     tally.failures.takeSkip();
-    tally.failures.onSkipped(event.message.topic(), event.message.payload(), why);
+    tally.failures.onSkipped(event.message.topic(), event.message.payload(), reason);
     tally.failed.incrementAndGet();
   }
 

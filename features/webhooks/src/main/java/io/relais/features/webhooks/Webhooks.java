@@ -26,29 +26,29 @@ final class Webhooks implements AutoCloseable {
     this.taps = taps;
   }
 
-  /// @param wanted from [#make]. One that runs under the same name takes over its settings, unless
-  ///   its scope changes, because its waiting events are not meant for the new tenant
-  synchronized void change(List<Webhook> wanted) {
+  /// @param configured from [#make]. One that runs under the same name takes over its settings,
+  ///   unless its scope changes, because its waiting events are not meant for the new tenant
+  synchronized void change(List<Webhook> configured) {
     if (closed) {
       return;
     }
     Map<String, Webhook> before = new HashMap<>();
-    running.forEach(one -> before.put(one.settings().name(), one));
+    running.forEach(webhook -> before.put(webhook.settings().name(), webhook));
     List<Webhook> next = new ArrayList<>();
-    for (Webhook one : wanted) {
-      Webhook old = before.remove(one.settings().name());
-      if (old != null && !old.settings().scope().equals(one.settings().scope())) {
+    for (Webhook webhook : configured) {
+      Webhook old = before.remove(webhook.settings().name());
+      if (old != null && !old.settings().scope().equals(webhook.settings().scope())) {
         old.remove(taps::untap);
         old = null;
       }
       if (old == null) {
-        one.start(taps::tap);
+        webhook.start(taps::tap);
       } else {
-        old.change(one.settings(), taps::tap, taps::untap);
+        old.change(webhook.settings(), taps::tap, taps::untap);
       }
-      next.add(old == null ? one : old);
+      next.add(old == null ? webhook : old);
     }
-    before.values().forEach(one -> one.remove(taps::untap));
+    before.values().forEach(webhook -> webhook.remove(taps::untap));
     running = List.copyOf(next);
   }
 
@@ -72,32 +72,38 @@ final class Webhooks implements AutoCloseable {
   static List<Webhook> make(
       List<WebhookConfiguration> configured, Map<String, TenantConfiguration> tenants, Clock clock)
       throws IOException {
-    List<Webhook> made = new ArrayList<>();
-    for (WebhookConfiguration one : configured) {
-      made.add(new Webhook(settings(one, WebhookScope.of(one.tenant(), tenants)), clock));
+    List<Webhook> webhooks = new ArrayList<>();
+    for (WebhookConfiguration configuration : configured) {
+      webhooks.add(
+          new Webhook(
+              settings(configuration, WebhookScope.of(configuration.tenant(), tenants)), clock));
     }
-    return made;
+    return webhooks;
   }
 
-  private static WebhookSettings settings(WebhookConfiguration one, WebhookScope scope)
+  private static WebhookSettings settings(WebhookConfiguration configuration, WebhookScope scope)
       throws IOException {
     List<WebhookSettings.Header> headers = new ArrayList<>();
-    for (WebhookHeaderConfiguration header : one.headers()) {
+    for (WebhookHeaderConfiguration header : configuration.headers()) {
       headers.add(new WebhookSettings.Header(header.name(), header.read()));
     }
     return new WebhookSettings(
-        one.name(),
-        one.uri(),
-        one.events().stream().distinct().map(WebhookEvent::of).filter(Objects::nonNull).toList(),
-        one.topics(),
+        configuration.name(),
+        configuration.uri(),
+        configuration.events().stream()
+            .distinct()
+            .map(WebhookEvent::of)
+            .filter(Objects::nonNull)
+            .toList(),
+        configuration.topics(),
         headers,
-        one.batchEvents(),
-        one.batchTime(),
-        one.queueEvents(),
-        one.timeout(),
-        one.attempts(),
-        one.retryWait(),
-        one.ca(),
+        configuration.batchEvents(),
+        configuration.batchTime(),
+        configuration.queueEvents(),
+        configuration.timeout(),
+        configuration.attempts(),
+        configuration.retryWait(),
+        configuration.ca(),
         scope);
   }
 }

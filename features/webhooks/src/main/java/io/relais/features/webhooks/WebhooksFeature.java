@@ -55,9 +55,9 @@ public final class WebhooksFeature implements Feature, EntryTester {
 
   @Override
   public Runnable reconfigure(Configuration next) throws IOException {
-    List<Webhook> wanted =
+    List<Webhook> configured =
         isIsolated ? List.of() : Webhooks.make(next.webhooks(), next.tenants(), clock);
-    return () -> webhooks.change(wanted);
+    return () -> webhooks.change(configured);
   }
 
   @Override

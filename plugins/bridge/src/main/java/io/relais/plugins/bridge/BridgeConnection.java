@@ -74,7 +74,9 @@ final class BridgeConnection {
     KeptSession session = BridgeRecord.session(thread.name(), administration);
     Map<String, Integer> before = new HashMap<>();
     if (session != null) {
-      session.subscriptions().forEach(one -> before.put(one.filter().text(), one.qos()));
+      session
+          .subscriptions()
+          .forEach(subscription -> before.put(subscription.filter().text(), subscription.qos()));
     }
     if (before.equals(
         bridge.out().stream().collect(Collectors.toMap(TopicMap::filter, TopicMap::qos)))) {
@@ -289,9 +291,9 @@ final class BridgeConnection {
     private boolean returns(TopicMap map) {
       return bridge.out().stream()
           .anyMatch(
-              one ->
-                  Topics.covers(map.filter(), one.reversed().filter())
-                      || Topics.covers(one.reversed().filter(), map.filter()));
+              outgoing ->
+                  Topics.covers(map.filter(), outgoing.reversed().filter())
+                      || Topics.covers(outgoing.reversed().filter(), map.filter()));
     }
 
     private void onConnected() throws IOException, InterruptedException {
@@ -319,21 +321,21 @@ final class BridgeConnection {
       }
     }
 
-    private @Nullable Packet askThere(Suspect what, Packet packet)
+    private @Nullable Packet askThere(Suspect suspect, Packet packet)
         throws IOException, InterruptedException {
-      if (!begin(what)) {
+      if (!begin(suspect)) {
         return null;
       }
-      Packet answer = ask(remote, packet);
+      Packet response = ask(remote, packet);
       end();
-      return answer;
+      return response;
     }
 
     /// After a hang-up, a request goes alone, so that the next one shows who is at fault.
     ///
     /// @return false if the other broker would close the connection
-    private boolean begin(Suspect what) throws IOException, InterruptedException {
-      if (quirks.refuses(what)) {
+    private boolean begin(Suspect suspect) throws IOException, InterruptedException {
+      if (quirks.refuses(suspect)) {
         return false;
       }
       if (quirks.isWary() || !quirks.isEmpty()) {
@@ -341,7 +343,7 @@ final class BridgeConnection {
         watchUntil(out::isIdle, Long.MAX_VALUE);
         ping();
       }
-      request = what;
+      request = suspect;
       return true;
     }
 
@@ -411,7 +413,7 @@ final class BridgeConnection {
   }
 
   private @Nullable String problemAt(MqttLink remote, Packet.Publish message) {
-    long most =
+    long maxBytes =
         Math.min(
             bridge.packetBytesMax(),
             remote.connack().properties().longValue(Property.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE));
@@ -421,8 +423,8 @@ final class BridgeConnection {
     }
     // A prefix adds levels. Mosquitto and Relais close the connection above our default.
     String problem = thread.problemWith(message.topic(), 0);
-    return problem == null && PacketEncoder.size(message, remote.version) > most
-        ? "%s accepts packets of up to %d bytes".formatted(remote.name, most)
+    return problem == null && PacketEncoder.size(message, remote.version) > maxBytes
+        ? "%s accepts packets of up to %d bytes".formatted(remote.name, maxBytes)
         : problem;
   }
 
@@ -507,9 +509,9 @@ final class BridgeConnection {
   private Packet ask(MqttLink link, Packet request) throws IOException, InterruptedException {
     link.send(request);
     while (thread.isActive()) {
-      Packet answer = link.answer(TICK_MILLIS);
-      if (answer != null) {
-        return answer;
+      Packet response = link.answer(TICK_MILLIS);
+      if (response != null) {
+        return response;
       }
       watch();
     }

@@ -138,21 +138,21 @@ public record BridgeSettings(
 
   private static Optional<ProtocolVersion> version(String label) {
     return Stream.of(ProtocolVersion.values())
-        .filter(one -> List.of(label, label + ".0").contains(one.label()))
+        .filter(version -> List.of(label, label + ".0").contains(version.label()))
         .findFirst();
   }
 
   private static List<TopicMap> out(List<BridgeTopicConfiguration> topics) {
     return topics.stream()
-        .filter(one -> one.direction() != BridgeTopicConfiguration.Direction.IN)
+        .filter(topic -> topic.direction() != BridgeTopicConfiguration.Direction.IN)
         .map(BridgeSettings::outward)
         .toList();
   }
 
   private static List<TopicMap> in(List<BridgeTopicConfiguration> topics) {
     return topics.stream()
-        .filter(one -> one.direction() != BridgeTopicConfiguration.Direction.OUT)
-        .map(one -> outward(one).reversed())
+        .filter(topic -> topic.direction() != BridgeTopicConfiguration.Direction.OUT)
+        .map(topic -> outward(topic).reversed())
         .toList();
   }
 

@@ -107,7 +107,7 @@ record Dialer(
                 Map.entry(wanted.version(), wanted.bridge()),
                 Map.entry(older, bridge.bridgeBit()),
                 Map.entry(older, false)))) {
-      for (Optional<Packet.Will> one : wills) {
+      for (Optional<Packet.Will> willVariant : wills) {
         try {
           return open(
               address,
@@ -118,7 +118,7 @@ record Dialer(
                   wanted.keepAliveSeconds(),
                   wanted.properties(),
                   wanted.clientId(),
-                  one.orElse(null),
+                  willVariant.orElse(null),
                   wanted.username(),
                   wanted.password()));
         } catch (MqttLink.HangUp e) {

@@ -31,7 +31,7 @@ final class Filters {
 
   interface Asker {
     /// @return null if the broker would close the connection
-    @Nullable Packet ask(Suspect what, Packet request) throws IOException, InterruptedException;
+    @Nullable Packet ask(Suspect suspect, Packet request) throws IOException, InterruptedException;
   }
 
   private final MqttLink link;
@@ -39,9 +39,9 @@ final class Filters {
   private final Set<TopicMap> granted = new LinkedHashSet<>();
   private final Map<TopicMap, String> refused = new LinkedHashMap<>();
 
-  Filters(MqttLink link, Asker asker) {
+  Filters(MqttLink link, Asker requester) {
     this.link = link;
-    this.asker = asker;
+    this.asker = requester;
   }
 
   /// In MQTT 5, Mosquitto sends a copy for each subscription that matches. So this leaves out a
@@ -100,18 +100,18 @@ final class Filters {
 
   private void ask(TopicMap map, List<Packet.Subscription> options)
       throws IOException, InterruptedException {
-    var what = new Suspect(Suspect.Kind.SUBSCRIBE, map.filter(), 0);
-    if (!(asker.ask(what, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
-        instanceof Packet.Suback answer)) {
-      refused.put(map, link.name + " closes the connection in response to " + what);
-    } else if (answer.reasons().getLast().isError()) {
+    var suspect = new Suspect(Suspect.Kind.SUBSCRIBE, map.filter(), 0);
+    if (!(asker.ask(suspect, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
+        instanceof Packet.Suback suback)) {
+      refused.put(map, link.name + " closes the connection in response to " + suspect);
+    } else if (suback.reasons().getLast().isError()) {
       refused.put(
           map,
           "%s refused %s: %s"
               .formatted(
                   link.name,
-                  what,
-                  MqttLink.describe(answer.reasons().getLast(), answer.properties())));
+                  suspect,
+                  MqttLink.describe(suback.reasons().getLast(), suback.properties())));
     } else {
       granted.add(map);
       refused.remove(map);

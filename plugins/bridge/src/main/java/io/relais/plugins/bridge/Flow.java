@@ -39,8 +39,8 @@ interface Flow {
         : new Packet.Pubrec(packetId, ReasonCode.SUCCESS, Properties.NONE);
   }
 
-  static void reject(ConnectorThread thread, Packet.Publish message, String why) {
+  static void reject(ConnectorThread thread, Packet.Publish message, String reason) {
     thread.onRejected(
-        message.topic(), message.payload(), why + "; its topic is " + message.topic());
+        message.topic(), message.payload(), reason + "; its topic is " + message.topic());
   }
 }

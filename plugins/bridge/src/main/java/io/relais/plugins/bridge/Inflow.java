@@ -75,41 +75,42 @@ final class Inflow implements Flow {
     from.send(new Packet.Pubcomp(packetId, ReasonCode.SUCCESS, Properties.NONE));
   }
 
-  private synchronized void track(int packetId, Pending one) throws InterruptedException {
+  private synchronized void track(int packetId, Pending entry) throws InterruptedException {
     while (pending.size() >= window) {
       wait(); // MQTT 3 has no way to tell the sender about the window
     }
     if (pending.isEmpty()) {
       answeredNanos = clock.nanos();
     }
-    if (pending.putIfAbsent(packetId, one) == null && one.message != null) {
-      one.sentAs = to.send(one.message);
+    if (pending.putIfAbsent(packetId, entry) == null && entry.message != null) {
+      entry.sentAs = to.send(entry.message);
     }
     acknowledge();
   }
 
   @Override
   public synchronized void onAnswer(int packetId, ReasonCode reason, Properties properties) {
-    Pending one = pending.get(packetId);
-    if (one == null || one.message == null) {
+    Pending entry = pending.get(packetId);
+    if (entry == null || entry.message == null) {
       return; // some brokers repeat PUBREC after a reconnect
     }
-    if (!to.hasLeft(one.sentAs)) {
+    if (!to.hasLeft(entry.sentAs)) {
       return; // or else a broker that never reads could fill the memory with unsent messages
     }
     answeredNanos = clock.nanos();
     if (reason == ReasonCode.QUOTA_EXCEEDED) {
-      one.refusal = to.name + " has no room for messages: " + MqttLink.describe(reason, properties);
-      one.sentAs = 0;
+      entry.refusal =
+          to.name + " has no room for messages: " + MqttLink.describe(reason, properties);
+      entry.sentAs = 0;
       return;
     }
     if (reason.isError()) {
       Flow.reject(
-          thread, one.message, to.name + " refused it: " + MqttLink.describe(reason, properties));
+          thread, entry.message, to.name + " refused it: " + MqttLink.describe(reason, properties));
     } else {
       thread.onReceived();
     }
-    one.message = null;
+    entry.message = null;
     acknowledge();
   }
 
@@ -130,17 +131,17 @@ final class Inflow implements Flow {
       to.fail("it did not acknowledge a message in time");
     }
     boolean isDue = clock.nanos() - retriedNanos > RETRY_NANOS;
-    String why = null;
-    for (Pending one : pending.values()) {
-      if (one.message != null && one.refusal != null) {
-        why = one.refusal;
-        if (isDue && one.sentAs == 0) {
+    String problem = null;
+    for (Pending entry : pending.values()) {
+      if (entry.message != null && entry.refusal != null) {
+        problem = entry.refusal;
+        if (isDue && entry.sentAs == 0) {
           retriedNanos = clock.nanos();
-          one.sentAs = to.send(one.message);
+          entry.sentAs = to.send(entry.message);
         }
       }
     }
-    return why;
+    return problem;
   }
 
   @Override

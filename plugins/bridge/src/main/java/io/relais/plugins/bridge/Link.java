@@ -18,5 +18,5 @@ interface Link {
 
   boolean awaitRoom() throws InterruptedException;
 
-  void fail(String why);
+  void fail(String reason);
 }

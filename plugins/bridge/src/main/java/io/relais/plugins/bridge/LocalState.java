@@ -34,7 +34,7 @@ final class LocalState {
               .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .messages()
               .stream()
-              .noneMatch(one -> Arrays.equals(one.payload(), state))) {
+              .noneMatch(message -> Arrays.equals(message.payload(), state))) {
         broker
             .messages()
             .publish(Message.of(topic, state, 1, true))

@@ -70,8 +70,8 @@ final class MqttLink implements Link, AutoCloseable {
   static final class HangUp extends IOException {
     final @Nullable ReasonCode reason;
 
-    HangUp(@Nullable ReasonCode reason, String why) {
-      super(why);
+    HangUp(@Nullable ReasonCode reason, String message) {
+      super(message);
       this.reason = reason;
     }
   }
@@ -82,7 +82,7 @@ final class MqttLink implements Link, AutoCloseable {
 
     /// Takes a PUBLISH that breaks the standard. Mosquitto passes those on from any client, and
     /// sends them again at each connection until they are acknowledged.
-    default void onInvalid(int qos, int packetId, String why) throws InterruptedException {}
+    default void onInvalid(int qos, int packetId, String reason) throws InterruptedException {}
   }
 
   /// Only the QoS and the packet ID of this PUBLISH are valid.
@@ -90,8 +90,8 @@ final class MqttLink implements Link, AutoCloseable {
     final int qos;
     final int packetId;
 
-    InvalidMessageException(int qos, int packetId, String why) {
-      super(why);
+    InvalidMessageException(int qos, int packetId, String reason) {
+      super(reason);
       this.qos = qos;
       this.packetId = packetId;
     }
@@ -114,18 +114,20 @@ final class MqttLink implements Link, AutoCloseable {
     var out = new BufferedOutputStream(wire.output(), BUFFER_BYTES);
     out.write(encode(connect));
     out.flush();
-    if (!(read() instanceof Packet.Connack answer)) {
+    if (!(read() instanceof Packet.Connack response)) {
       throw new IOException("it did not respond with CONNACK");
     }
-    if (answer.reason().isError()) {
+    if (response.reason().isError()) {
       throw new HangUp(
-          answer.reason(),
-          "it refused the connection: " + describe(answer.reason(), answer.properties()));
+          response.reason(),
+          "it refused the connection: " + describe(response.reason(), response.properties()));
     }
-    connack = answer;
-    int asked = limit(Property.SERVER_KEEP_ALIVE, 0);
+    connack = response;
+    int serverKeepAlive = limit(Property.SERVER_KEEP_ALIVE, 0);
     int keepAlive =
-        asked == 0 ? connect.keepAliveSeconds() : Math.min(asked, connect.keepAliveSeconds());
+        serverKeepAlive == 0
+            ? connect.keepAliveSeconds()
+            : Math.min(serverKeepAlive, connect.keepAliveSeconds());
     wire.setTimeout(keepAlive * 1_000 + timeoutMillis);
     writer = start("writes", () -> write(out, TimeUnit.SECONDS.toNanos(keepAlive) / 2));
   }
@@ -159,10 +161,10 @@ final class MqttLink implements Link, AutoCloseable {
     void run() throws IOException, InterruptedException;
   }
 
-  private Thread start(String what, Work work) {
+  private Thread start(String role, Work work) {
     return Thread.ofPlatform()
         .daemon()
-        .name(Thread.currentThread().getName() + "-" + what)
+        .name(Thread.currentThread().getName() + "-" + role)
         .start(
             () -> {
               try {
@@ -198,12 +200,13 @@ final class MqttLink implements Link, AutoCloseable {
 
   private void pass(Packet packet, Receiver receiver) throws InterruptedException {
     switch (packet) {
-      case Packet.Disconnect said -> {
-        String why = "it ended the connection: " + describe(said.reason(), said.properties());
-        if (concernsPacket(said.reason())) {
-          onHangUp(why);
+      case Packet.Disconnect disconnect -> {
+        String reason =
+            "it ended the connection: " + describe(disconnect.reason(), disconnect.properties());
+        if (concernsPacket(disconnect.reason())) {
+          onHangUp(reason);
         } else {
-          fail(why);
+          fail(reason);
         }
       }
       case Packet.Pingresp unused -> pongs.incrementAndGet();
@@ -244,12 +247,12 @@ final class MqttLink implements Link, AutoCloseable {
         header[headerBytes++] = in.readByte();
         length = PacketDecoder.frameLength(version, header, 0, headerBytes, Integer.MAX_VALUE);
       }
-      int kept = Math.min(length - headerBytes, packetBytesMax);
-      byte[] bytes = new byte[1 + PacketEncoder.variableSize(kept) + kept];
+      int keptBytes = Math.min(length - headerBytes, packetBytesMax);
+      byte[] bytes = new byte[1 + PacketEncoder.variableSize(keptBytes) + keptBytes];
       bytes[0] = header[0];
-      int body = PacketEncoder.writeVariable(bytes, 1, kept);
-      in.readFully(bytes, body, kept);
-      in.skipNBytes((long) length - headerBytes - kept);
+      int body = PacketEncoder.writeVariable(bytes, 1, keptBytes);
+      in.readFully(bytes, body, keptBytes);
+      in.skipNBytes((long) length - headerBytes - keptBytes);
       return decode(bytes, body);
     } catch (EOFException | SocketException unused) {
       throw new HangUp(null, "it closed the connection");
@@ -370,16 +373,16 @@ final class MqttLink implements Link, AutoCloseable {
 
   /// Only the first reason counts.
   @Override
-  public synchronized void fail(String why) {
+  public synchronized void fail(String reason) {
     if (failure == null) {
-      failure = new IOException(name + ": " + why);
+      failure = new IOException(name + ": " + reason);
     }
   }
 
-  private synchronized void onHangUp(String why) {
+  private synchronized void onHangUp(String reason) {
     if (failure == null) {
       hasHungUp = true;
-      fail(why);
+      fail(reason);
     }
   }
 

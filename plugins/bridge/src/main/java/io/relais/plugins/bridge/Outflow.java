@@ -70,8 +70,8 @@ final class Outflow implements Flow {
     static Counters of(ConnectorThread thread) {
       return new Counters(
           thread::onSent,
-          (message, why) -> Flow.reject(thread, message, why),
-          (message, why) -> thread.onSkipped(message.topic(), message.payload(), why),
+          (message, reason) -> Flow.reject(thread, message, reason),
+          (message, reason) -> thread.onSkipped(message.topic(), message.payload(), reason),
           thread.failures());
     }
   }
@@ -309,12 +309,12 @@ final class Outflow implements Flow {
     unanswered.remove(packetId);
     answeredNanos = clock.nanos();
     if (PASSING.contains(reason)) {
-      String why =
+      String refusal =
           to.name() + " has no room for messages: " + MqttLink.describe(reason, properties);
-      onFailure(attempt, new Answer.NotNow(why, RETRY));
+      onFailure(attempt, new Answer.NotNow(refusal, RETRY));
     } else if (reason.isError()) {
-      String why = to.name() + " refused it: " + MqttLink.describe(reason, properties);
-      onFailure(attempt, new Answer.Refused(why));
+      String refusal = to.name() + " refused it: " + MqttLink.describe(reason, properties);
+      onFailure(attempt, new Answer.Refused(refusal));
     } else {
       onTaken(attempt);
     }
@@ -410,7 +410,7 @@ final class Outflow implements Flow {
       onFailure(attempt, hangUpAt(pending));
       return quirks.onHangUp(null, 1);
     }
-    boolean returns = quirks.onHangUp(requireNonNullElse(newFeature(pending), pending.id), 1);
+    boolean reconnectsNow = quirks.onHangUp(requireNonNullElse(newFeature(pending), pending.id), 1);
     if (quirks.refuses(pending.id)) { // so doing without them has not helped
       if (pending.message.retain()) {
         quirks.forget(Suspect.RETAIN);
@@ -419,7 +419,7 @@ final class Outflow implements Flow {
         quirks.forget(Suspect.QOS_2);
       }
     }
-    return returns;
+    return reconnectsNow;
   }
 
   // ---- for the thread of the bridge

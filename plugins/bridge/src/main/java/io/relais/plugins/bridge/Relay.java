@@ -28,18 +28,18 @@ final class Relay {
   private final ConnectorThread thread;
   private volatile boolean stopped;
 
-  /// @param isNews may say no only at QoS 0
+  /// @param isNew may say no only at QoS 0
   Relay(
       MqttLink from,
       List<TopicMap> maps,
       Check check,
-      Predicate<Packet.Publish> isNews,
+      Predicate<Packet.Publish> isNew,
       Flow flow,
       ConnectorThread thread) {
     this.from = from;
     this.maps = maps;
     this.check = check;
-    this.isNews = isNews;
+    this.isNews = isNew;
     this.flow = flow;
     this.thread = thread;
   }
@@ -54,9 +54,9 @@ final class Relay {
       }
 
       @Override
-      public void onInvalid(int qos, int packetId, String why) throws InterruptedException {
+      public void onInvalid(int qos, int packetId, String reason) throws InterruptedException {
         if (!stopped) {
-          thread.onLost(1, why);
+          thread.onLost(1, reason);
           if (qos > 0) {
             flow.dismiss(qos, packetId);
           }
@@ -117,9 +117,9 @@ final class Relay {
         : Properties.of(
             all.entries().stream()
                 .filter(
-                    one ->
-                        one.property() != Property.SUBSCRIPTION_IDENTIFIER
-                            && one.property() != Property.TOPIC_ALIAS)
+                    entry ->
+                        entry.property() != Property.SUBSCRIPTION_IDENTIFIER
+                            && entry.property() != Property.TOPIC_ALIAS)
                 .toList());
   }
 

@@ -96,19 +96,19 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
 
       @Override
       public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        byte[] single = new byte[1];
+        return read(single, 0, 1) < 0 ? -1 : single[0] & 0xFF;
       }
 
       @Override
-      public int read(byte[] to, int at, int most) throws IOException {
+      public int read(byte[] to, int at, int maxBytes) throws IOException {
         while (part != null && !part.hasRemaining()) {
           part = nextPart();
         }
         if (part == null) {
           return -1;
         }
-        int count = Math.min(most, part.remaining());
+        int count = Math.min(maxBytes, part.remaining());
         part.get(to, at, count);
         return count;
       }
@@ -119,8 +119,8 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
   public OutputStream output() {
     return new OutputStream() {
       @Override
-      public void write(int one) throws IOException {
-        write(new byte[] {(byte) one}, 0, 1);
+      public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
       }
 
       @Override

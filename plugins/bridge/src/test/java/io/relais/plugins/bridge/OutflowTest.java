@@ -74,8 +74,8 @@ class OutflowTest {
     }
 
     @Override
-    public void fail(String why) {
-      failure = why;
+    public void fail(String reason) {
+      failure = reason;
     }
   }
 
@@ -325,8 +325,8 @@ class OutflowTest {
   @ParameterizedTest
   @CsvSource({"MQTT_5, 0", "MQTT_3_1_1, 9"})
   void a_broker_without_retained_messages_and_qos_2_gets_what_it_can_take(
-      ProtocolVersion spoken, int expectedHangUps) throws Exception {
-    version = spoken;
+      ProtocolVersion protocolVersion, int expectedHangUps) throws Exception {
+    version = protocolVersion;
     if (version.isV5()) {
       remote.limits.putAll(Map.of(Property.MAXIMUM_QOS, 1, Property.RETAIN_AVAILABLE, 0));
     }

@@ -142,14 +142,14 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public long keptMillis(String rule) {
-    RetentionPolicy keeping = settings.retentions.get(rule);
-    return keeping == null ? 0 : keeping.summaryMillis();
+    RetentionPolicy policy = settings.retentions.get(rule);
+    return policy == null ? 0 : policy.summaryMillis();
   }
 
   @Override
   public long keptPointsMillis(String rule) {
-    RetentionPolicy keeping = settings.retentions.get(rule);
-    return keeping == null ? 0 : keeping.pointMillis();
+    RetentionPolicy policy = settings.retentions.get(rule);
+    return policy == null ? 0 : policy.pointMillis();
   }
 
   @Override
@@ -231,10 +231,10 @@ public final class DuckHistory implements History, Corrections {
         catalog -> {
           CardinalityBudget room = room(catalog, now);
           List<MeasurementWriter.Admitted> admitted = new ArrayList<>();
-          for (History.Write one : all) {
-            MeasurementWriter.Admitted rows = admit(catalog, now, room, one);
+          for (History.Write write : all) {
+            MeasurementWriter.Admitted rows = admit(catalog, now, room, write);
             if (rows != null) {
-              admitted.add(rows.writer().withoutRepeats(rows, one.rejections()));
+              admitted.add(rows.writer().withoutRepeats(rows, write.rejections()));
             }
           }
           catalog.store(admitted);
@@ -245,13 +245,13 @@ public final class DuckHistory implements History, Corrections {
   }
 
   @Override
-  public void reportLoss(Batch nothing) throws IOException {
+  public void reportLoss(Batch emptyBatch) throws IOException {
     file.write(
         unused -> {
           file.onLostPoints();
           return true;
         });
-    write(nothing, (count, reason) -> {});
+    write(emptyBatch, (count, reason) -> {});
   }
 
   private void requireSpace() throws IOException {

@@ -142,11 +142,11 @@ final class HistoryModel {
                     .add(time);
               }
             });
-    Map<Long, Double> answer = new TreeMap<>();
+    Map<Long, Double> result = new TreeMap<>();
     steps.forEach(
         (step, times) -> {
           var values = times.stream().mapToDouble(time -> value(curve, time)).summaryStatistics();
-          answer.put(
+          result.put(
               step,
               switch (query.aggregate()) {
                 case "mean" -> values.getAverage();
@@ -159,7 +159,7 @@ final class HistoryModel {
                 default -> value(curve, times.getLast());
               });
         });
-    return answer;
+    return result;
   }
 
   private static double value(NavigableMap<Long, Reading> curve, long time) {

@@ -124,7 +124,7 @@ class HistoryTest {
 
   private List<Series.Value> latest() throws IOException {
     return history.queries().measurements().stream()
-        .flatMap(one -> one.series().values().stream())
+        .flatMap(measurement -> measurement.series().values().stream())
         .flatMap(series -> series.latest().stream())
         .toList();
   }
@@ -200,7 +200,7 @@ class HistoryTest {
   }
 
   private static double aggregated(String aggregate, List<Double> values) {
-    var all = values.stream().mapToDouble(one -> one).summaryStatistics();
+    var all = values.stream().mapToDouble(value -> value).summaryStatistics();
     return switch (aggregate) {
       case "mean" -> all.getAverage();
       case "min" -> all.getMin();
@@ -271,9 +271,9 @@ class HistoryTest {
     assertThat(sql("SELECT count(*) FROM home"))
         .as("a small neighbor still has room")
         .isEqualTo("[[1]]");
-    Curves some = history.queries().curves(query("t", "mean"));
-    assertThat(some.series()).hasSize(100);
-    assertThat(some.truncated()).isTrue();
+    Curves curves = history.queries().curves(query("t", "mean"));
+    assertThat(curves.series()).hasSize(100);
+    assertThat(curves.truncated()).isTrue();
   }
 
   @ParameterizedTest
@@ -529,7 +529,7 @@ class HistoryTest {
       throws Exception {
     List<String> names = IntStream.rangeClosed(0, Tables.SHARING).mapToObj(i -> "d" + i).toList();
     history.expectSmall(Set.copyOf(names));
-    history.change(limits, names.stream().map(one -> Rule.of(one, one, Rule.HISTORY)).toList());
+    history.change(limits, names.stream().map(name -> Rule.of(name, name, Rule.HISTORY)).toList());
     List<History.Write> all = new ArrayList<>();
     for (String name : names) {
       int i = all.size();
@@ -544,7 +544,7 @@ class HistoryTest {
                   wall,
                   List.of(point(1, "lyon", "v" + i, i % 2 == 0 ? (Object) i : name)),
                   List.of()),
-              (_, why) -> rejected.add(why)));
+              (_, reason) -> rejected.add(reason)));
     }
     history.write(all);
     history.queries().delete("d0", TagFilter.ALL);

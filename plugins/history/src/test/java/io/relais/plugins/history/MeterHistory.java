@@ -176,10 +176,10 @@ public final class MeterHistory implements AutoCloseable {
   }
 
   /// Writes readings of `kwh` at the site `home`, with equal distances.
-  public void write(long firstMillis, long distanceMillis, double... values) throws IOException {
+  public void write(long firstMillis, long intervalMillis, double... values) throws IOException {
     List<Point> points = new ArrayList<>();
     for (double value : values) {
-      points.add(point(firstMillis + points.size() * distanceMillis, "home", "kwh", value));
+      points.add(point(firstMillis + points.size() * intervalMillis, "home", "kwh", value));
     }
     write(points);
   }

@@ -62,17 +62,17 @@ class SnapshotTest {
     meter.keepsOldFormat = keepsOldFormat;
     meter.restart();
     writeEightHours();
-    var ofPoints = aggregates(FIRST, null, SUMMARIZED);
+    var fromPoints = aggregates(FIRST, null, SUMMARIZED);
 
     meter.run(HOUR);
-    var ofCache = aggregates(FIRST, null, SUMMARIZED);
+    var fromCache = aggregates(FIRST, null, SUMMARIZED);
     meter.run(3 * DAY);
 
-    assertThat(ofPoints.getFirst())
+    assertThat(fromPoints.getFirst())
         .containsExactly(720L, 258_840.0, 359.5, 0.0, 719.0, 0.0, 719.0, 719.0);
-    assertThat(ofCache).isEqualTo(ofPoints);
+    assertThat(fromCache).isEqualTo(fromPoints);
     assertThat(meter.points()).isZero();
-    assertThat(aggregates(FIRST, null, SUMMARIZED)).isEqualTo(ofPoints);
+    assertThat(aggregates(FIRST, null, SUMMARIZED)).isEqualTo(fromPoints);
     assertThat(selected(Kind.FIRST)).containsExactly(nanos(FIRST), 0.0);
     assertThat(selected(Kind.MAX)).containsExactly(nanos(FIRST + 8 * HOUR - 5_000), 5_759.0);
     assertThat(selected(Kind.LAST)).isEqualTo(selected(Kind.MAX));

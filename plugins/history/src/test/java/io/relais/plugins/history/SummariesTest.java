@@ -88,11 +88,11 @@ class SummariesTest {
 
   @ParameterizedTest
   @CsvSource({"10, 1", "1000, 15", "10000, 15", "30000, 60", "60000, 60", "300000, 0"})
-  void summaries_are_a_small_fraction_of_the_points(long distanceMillis, long bucketMinutes)
+  void summaries_are_a_small_fraction_of_the_points(long intervalMillis, long bucketMinutes)
       throws IOException {
-    meter.write(START - 60 * DAY, distanceMillis, counter(12_000));
-    meter.write(START - 60 * DAY + 12_000 * distanceMillis + 3 * HOUR, 0, 1);
-    meter.now = START - 60 * DAY + 12_000 * distanceMillis + 2 * HOUR;
+    meter.write(START - 60 * DAY, intervalMillis, counter(12_000));
+    meter.write(START - 60 * DAY + 12_000 * intervalMillis + 3 * HOUR, 0, 1);
+    meter.now = START - 60 * DAY + 12_000 * intervalMillis + 2 * HOUR;
 
     meter.run(0);
 
@@ -158,11 +158,11 @@ class SummariesTest {
   }
 
   private List<List<Object>> answers() throws IOException {
-    List<List<Object>> answers = new ArrayList<>();
+    List<List<Object>> results = new ArrayList<>();
     for (String aggregate : List.of("count", "mean", "max", "last", "increase")) {
-      answers.add(meter.values(aggregate, DAY));
+      results.add(meter.values(aggregate, DAY));
     }
-    return answers;
+    return results;
   }
 
   @Test

@@ -148,9 +148,9 @@ class YearsOfHistoryTest {
   }
 
   /// Points that the model has already, and the history does not have yet.
-  private List<Point> readings(long from, int count, long distance) {
+  private List<Point> readings(long from, int count, long intervalMillis) {
     List<Point> points = new ArrayList<>();
-    for (long time = from; time < from + count * distance; time += distance) {
+    for (long time = from; time < from + count * intervalMillis; time += intervalMillis) {
       String site = any(SITES);
       counter = random.nextInt(2_000) == 0 ? 1 : counter + random.nextInt(8) / 4.0;
       List<Point.Field> fields = new ArrayList<>();
@@ -179,11 +179,11 @@ class YearsOfHistoryTest {
   }
 
   /// Readings arrive in two batches, with maintenance in between.
-  private long record(int count, long distance) throws IOException {
+  private long record(int count, long intervalMillis) throws IOException {
     long from = meter.now;
     for (int part : List.of(count - 50, 50)) {
-      List<Point> points = readings(meter.now, part, distance);
-      pass(part * distance);
+      List<Point> points = readings(meter.now, part, intervalMillis);
+      pass(part * intervalMillis);
       meter.write(points);
       pass(any(List.of(0L, HOUR)));
     }

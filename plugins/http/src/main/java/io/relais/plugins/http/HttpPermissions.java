@@ -77,20 +77,20 @@ final class HttpPermissions implements PermissionSource {
   }
 
   @Override
-  public Permissions fetch(TopicQuestion question) throws IOException {
+  public Permissions fetch(TopicQuestion query) throws IOException {
     String url =
         TopicQuestion.fill(
             settings.url(),
-            name -> URLEncoder.encode(question.value(name), UTF_8).replace("+", "%20"));
+            name -> URLEncoder.encode(query.value(name), UTF_8).replace("+", "%20"));
     if (settings.url().contains("${") && DOT_SEGMENT.matcher(url).lookingAt()) {
       return Decision.DENY; // a client called `..` would choose another endpoint of the service
     }
     Map<String, Object> fields = new LinkedHashMap<>();
-    templates.forEach((name, template) -> fields.put(name, question.fill(template)));
+    templates.forEach((name, template) -> fields.put(name, query.fill(template)));
     if (settings.format() == Format.EMQX) {
       return ask(url, fields);
     }
-    for (int access : question.accesses()) {
+    for (int access : query.accesses()) {
       fields.put("acc", access);
       if (ask(url, fields) != Decision.ALLOW) {
         return Decision.DENY;
@@ -118,11 +118,11 @@ final class HttpPermissions implements PermissionSource {
       }
     }
     try {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           WebService.fetchJson(
               http, URI.create(url), request, settings.timeout(), ANSWER_BYTES_MAX);
       boolean isForm =
-          answer
+          response
               .headers()
               .firstValue("Content-Type")
               .orElse("")
@@ -130,8 +130,10 @@ final class HttpPermissions implements PermissionSource {
               .startsWith(FORM);
       return read(
           settings.format(),
-          answer.statusCode(),
-          isForm && settings.format() == Format.EMQX ? formAsJson(answer.body()) : answer.body());
+          response.statusCode(),
+          isForm && settings.format() == Format.EMQX
+              ? formAsJson(response.body())
+              : response.body());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the node is stopping", e);
@@ -141,10 +143,10 @@ final class HttpPermissions implements PermissionSource {
   private static String form(Map<String, Object> fields) {
     return fields.entrySet().stream()
         .map(
-            one ->
-                URLEncoder.encode(one.getKey(), UTF_8)
+            entry ->
+                URLEncoder.encode(entry.getKey(), UTF_8)
                     + "="
-                    + URLEncoder.encode(one.getValue().toString(), UTF_8))
+                    + URLEncoder.encode(entry.getValue().toString(), UTF_8))
         .collect(Collectors.joining("&"));
   }
 
@@ -193,9 +195,9 @@ final class HttpPermissions implements PermissionSource {
             .formatted(name, new TreeSet<>(meanings.keySet()));
     try {
       return ANSWERS.readTree(body).properties().stream()
-          .filter(one -> one.getKey().equalsIgnoreCase(name))
+          .filter(property -> property.getKey().equalsIgnoreCase(name))
           .findFirst()
-          .map(one -> meanings.get(one.getValue().asString("")))
+          .map(property -> meanings.get(property.getValue().asString("")))
           .orElseThrow(() -> new IOException(wrong));
     } catch (JacksonException e) {
       throw new IOException(wrong, e);

@@ -48,9 +48,9 @@ final class HttpSink implements Sink {
 
   /// If a service refuses even an empty batch, the points are not at fault and must not be dropped.
   void check(String measurement) throws IOException, InterruptedException {
-    HttpSender.Response answer = post(measurement, List.of());
-    if (!answer.isSuccess()) {
-      throw answer.failure("For an empty batch, " + requests.describe(answer));
+    HttpSender.Response response = post(measurement, List.of());
+    if (!response.isSuccess()) {
+      throw response.failure("For an empty batch, " + requests.describe(response));
     }
   }
 

@@ -138,16 +138,16 @@ final class InfluxSink implements Sink {
       throws IOException, InterruptedException {
     Set<String> reasons = new HashSet<>();
     for (int repeats = 0; ; repeats++) {
-      HttpSender.Response answer = post(Lines.of(measurement, points, known));
-      if (answer.isSuccess()) {
+      HttpSender.Response response = post(Lines.of(measurement, points, known));
+      if (response.isSuccess()) {
         return new Bisector.Stored(0, "");
       }
-      if (!answer.isRefusal()) {
-        throw answer.failure(requests.describe(answer));
+      if (!response.isRefusal()) {
+        throw response.failure(requests.describe(response));
       }
-      Partial partial = partial(answer, known);
+      Partial partial = partial(response, known);
       if (partial == null) {
-        return refused(answer);
+        return refused(response);
       }
       String reason = "InfluxDB: " + requests.quote(partial.message());
       if (!partial.hasTaught()) {
@@ -163,26 +163,26 @@ final class InfluxSink implements Sink {
   }
 
   private HttpSender.Response post(byte[] lines) throws IOException, InterruptedException {
-    HttpSender.Response answer = requests.post(writeUrl, TEXT, lines);
+    HttpSender.Response response = requests.post(writeUrl, TEXT, lines);
     if (destination.version() == 1
-        && answer.status() == 404
-        && answer.message().startsWith("database not found")) {
+        && response.status() == 404
+        && response.message().startsWith("database not found")) {
       createDatabase();
       return requests.post(writeUrl, TEXT, lines);
     }
-    return answer;
+    return response;
   }
 
   private void createDatabase() throws IOException, InterruptedException {
     String name = destination.target().replace("\\", "\\\\").replace("\"", "\\\"");
     String form = "q=" + URLEncoder.encode("CREATE DATABASE \"" + name + "\"", UTF_8);
-    HttpSender.Response answer =
+    HttpSender.Response response =
         requests.post(
             URI.create(root + "/query"), "application/x-www-form-urlencoded", form.getBytes(UTF_8));
     String error =
-        answer.isSuccess()
-            ? requests.quote(answer.text("/results/0/error"))
-            : requests.describe(answer);
+        response.isSuccess()
+            ? requests.quote(response.text("/results/0/error"))
+            : requests.describe(response);
     if (!error.isEmpty()) {
       throw new IOException(
           "The database '%s' does not exist, and Relais cannot create it: %s"
@@ -190,16 +190,16 @@ final class InfluxSink implements Sink {
     }
   }
 
-  private static @Nullable Partial partial(HttpSender.Response answer, FieldTypes known) {
-    String message = answer.message();
+  private static @Nullable Partial partial(HttpSender.Response response, FieldTypes known) {
+    String message = response.message();
     if (!message.contains("partial write")) {
       return null;
     }
     boolean hasTaught = false;
-    int lines = answer.length("/data");
+    int lines = response.length("/data");
     if (lines > 0) {
       for (int i = 0; i < lines; i++) {
-        message = answer.text("/data/" + i + "/error_message");
+        message = response.text("/data/" + i + "/error_message");
         hasTaught |= known.learn(message);
       }
       return new Partial(lines, hasTaught, message);
@@ -212,9 +212,9 @@ final class InfluxSink implements Sink {
     return new Partial(Integer.parseInt(dropped.group(1)), known.learn(message), message);
   }
 
-  private Bisector.Outcome refused(HttpSender.Response answer)
+  private Bisector.Outcome refused(HttpSender.Response response)
       throws IOException, InterruptedException {
-    Bisector.Outcome refused = answer.outcome(requests::describe);
+    Bisector.Outcome refused = response.outcome(requests::describe);
     if (!checked) {
       check();
       checked = true;
@@ -224,14 +224,14 @@ final class InfluxSink implements Sink {
 
   /// Writes no lines. If even that fails, the points are not at fault and must not be dropped.
   void check() throws IOException, InterruptedException {
-    HttpSender.Response answer = post(new byte[0]);
+    HttpSender.Response response = post(new byte[0]);
     // Versions 2 and 3 can complain about the empty body after they have checked everything else.
     boolean onlyEmpty =
-        answer.status() == 400
-            && (answer.body().contains("requires points")
-                || answer.body().contains("write was empty"));
-    if (!answer.isSuccess() && !onlyEmpty) {
-      throw answer.failure(requests.describe(answer));
+        response.status() == 400
+            && (response.body().contains("requires points")
+                || response.body().contains("write was empty"));
+    if (!response.isSuccess() && !onlyEmpty) {
+      throw response.failure(requests.describe(response));
     }
   }
 

@@ -17,12 +17,12 @@ final class PlainNames {
 
   /// @param separator null: the points stay as they are
   static List<Point> of(List<Point> points, @Nullable String separator) {
-    return separator == null ? points : points.stream().map(one -> of(one, separator)).toList();
+    return separator == null ? points : points.stream().map(point -> of(point, separator)).toList();
   }
 
   private static Point of(Point point, String separator) {
     Set<String> taken = new HashSet<>(point.tags().keySet());
-    point.fields().forEach(one -> taken.add(one.name()));
+    point.fields().forEach(field -> taken.add(field.name()));
     SortedMap<String, String> tags = new TreeMap<>();
     point.tags().forEach((name, value) -> tags.put(plain(name, separator, taken), value));
     return new Point(
@@ -30,13 +30,13 @@ final class PlainNames {
         tags,
         point.fields().stream()
             .map(
-                one ->
+                field ->
                     new Point.Field(
-                        plain(one.name(), separator, taken),
-                        one.number(),
-                        one.text(),
-                        one.integer(),
-                        one.isBoolean()))
+                        plain(field.name(), separator, taken),
+                        field.number(),
+                        field.text(),
+                        field.integer(),
+                        field.isBoolean()))
             .toList());
   }
 

@@ -86,7 +86,7 @@ class HttpPermissionsTest {
 
       assertThat(source.fetch(new TopicQuestion(client, false, "#", 1, false)))
           .isEqualTo(Permissions.Decision.ALLOW);
-      assertThat(asked).anyMatch(one -> one.contains(expected));
+      assertThat(asked).anyMatch(request -> request.contains(expected));
       assertThat(source.dependsOn()).contains("username", "clientid", "topic", "action");
     }
   }

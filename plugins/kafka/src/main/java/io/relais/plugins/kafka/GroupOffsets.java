@@ -54,17 +54,17 @@ final class GroupOffsets {
   void commit() {
     boolean renews = renewal.tryStart() || known.isEmpty();
     Map<TopicPartition, OffsetAndMetadata> stored = consumer.committed(consumer.assignment());
-    for (TopicPartition one : consumer.assignment()) {
-      follow(one, stored.get(one));
+    for (TopicPartition partition : consumer.assignment()) {
+      follow(partition, stored.get(partition));
     }
     Map<TopicPartition, OffsetAndMetadata> changed = new HashMap<>();
-    for (TopicPartition one : consumer.assignment()) {
-      long position = consumer.position(one);
-      OffsetAndMetadata there = stored.get(one);
-      if (renews || there == null || there.offset() != position) {
-        changed.put(one, new OffsetAndMetadata(position));
+    for (TopicPartition partition : consumer.assignment()) {
+      long position = consumer.position(partition);
+      OffsetAndMetadata committed = stored.get(partition);
+      if (renews || committed == null || committed.offset() != position) {
+        changed.put(partition, new OffsetAndMetadata(position));
       }
-      known.put(one, position);
+      known.put(partition, position);
     }
     consumer.commitSync(changed);
   }
@@ -97,13 +97,13 @@ final class GroupOffsets {
     Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(gap.partitions());
     gap.offsetOutOfRangePartitions()
         .forEach(
-            (partition, wanted) -> {
+            (partition, requestedOffset) -> {
               long first = requireNonNull(beginnings.get(partition));
-              if (first > wanted) {
+              if (first > requestedOffset) {
                 context.onLost(
-                    first - wanted,
+                    first - requestedOffset,
                     "Kafka deleted %d records of %s before Relais could read them"
-                        .formatted(first - wanted, partition));
+                        .formatted(first - requestedOffset, partition));
               }
               OffsetAndMetadata divergent =
                   gap instanceof LogTruncationException cut

@@ -158,8 +158,8 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
         Objects.requireNonNull(await(admin.describeConfigs(List.of(resource)).all()).get(resource));
     List<String> wrong =
         settings().entrySet().stream()
-            .filter(one -> !fits(actual.get(one.getKey()), one.getValue()))
-            .map(one -> one.getKey() + "=" + one.getValue())
+            .filter(setting -> !fits(actual.get(setting.getKey()), setting.getValue()))
+            .map(setting -> setting.getKey() + "=" + setting.getValue())
             .toList();
     if (!wrong.isEmpty()) {
       throw new IOException(
@@ -168,19 +168,19 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
     }
   }
 
-  private static boolean fits(@Nullable ConfigEntry actual, String wanted) {
+  private static boolean fits(@Nullable ConfigEntry actual, String required) {
     if (actual == null || actual.value() == null) {
       return false;
     }
     return List.of("max.message.bytes", "min.insync.replicas").contains(actual.name())
-        ? Long.parseLong(actual.value()) >= Long.parseLong(wanted)
-        : actual.value().equals(wanted);
+        ? Long.parseLong(actual.value()) >= Long.parseLong(required)
+        : actual.value().equals(required);
   }
 
   /// The clients end each request after the timeout.
-  private <T> T await(Future<T> answer) throws IOException, InterruptedException {
+  private <T> T await(Future<T> future) throws IOException, InterruptedException {
     try {
-      return answer.get();
+      return future.get();
     } catch (ExecutionException e) {
       throw e.getCause() instanceof UnknownTopicOrPartitionException
           ? missing()
@@ -238,8 +238,9 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
     public List<Stored> read() throws IOException {
       List<Stored> records = new ArrayList<>();
       try {
-        for (ConsumerRecord<byte[], byte[]> one : consumer.poll(READ_WAIT)) {
-          records.add(new Stored(one.offset(), one.value() == null ? new byte[0] : one.value()));
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(READ_WAIT)) {
+          records.add(
+              new Stored(record.offset(), record.value() == null ? new byte[0] : record.value()));
         }
       } catch (KafkaException e) {
         throw kafka.url().failure(e);

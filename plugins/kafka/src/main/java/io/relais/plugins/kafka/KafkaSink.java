@@ -66,11 +66,11 @@ final class KafkaSink implements Sink {
   private int partitions;
   private boolean keepsTime;
 
-  KafkaSink(KafkaSinkSettings to, InstantSource clock) {
+  KafkaSink(KafkaSinkSettings settings, InstantSource clock) {
     this.clock = clock;
-    this.to = to;
-    this.key = new Template(to.key());
-    this.partition = to.partition() == null ? null : new Template(to.partition());
+    this.to = settings;
+    this.key = new Template(settings.key());
+    this.partition = settings.partition() == null ? null : new Template(settings.partition());
   }
 
   @Override
@@ -91,14 +91,14 @@ final class KafkaSink implements Sink {
       // them.
       sendAlone(all.getFirst());
       List<Pending> pending = new ArrayList<>();
-      for (SinkRecord one : all.subList(1, all.size())) {
-        ProducerRecord<byte[], byte[]> record = record(one);
-        if (isLarge(one, record)) {
+      for (SinkRecord sinkRecord : all.subList(1, all.size())) {
+        ProducerRecord<byte[], byte[]> record = record(sinkRecord);
+        if (isLarge(sinkRecord, record)) {
           await(pending);
-          sendAlone(one);
+          sendAlone(sinkRecord);
           continue;
         }
-        pending.add(new Pending(one, producer().send(record)));
+        pending.add(new Pending(sinkRecord, producer().send(record)));
         if (pending.getLast().answer.isDone()) {
           await(pending); // after a timeout, each further record would wait as long
         }
@@ -110,8 +110,8 @@ final class KafkaSink implements Sink {
     }
   }
 
-  private static boolean isLarge(SinkRecord one, ProducerRecord<byte[], byte[]> record) {
-    return one.bytes() + record.key().length + RECORD_OVERHEAD_BYTES > REQUEST_BYTES;
+  private static boolean isLarge(SinkRecord sinkRecord, ProducerRecord<byte[], byte[]> record) {
+    return sinkRecord.bytes() + record.key().length + RECORD_OVERHEAD_BYTES > REQUEST_BYTES;
   }
 
   /// One invalid record makes Kafka refuse its neighbours too, so each of them is tried alone.
@@ -119,12 +119,12 @@ final class KafkaSink implements Sink {
       throws IOException, ExecutionException, InterruptedException {
     List<SinkRecord> again = new ArrayList<>();
     ExecutionException outage = null;
-    for (Pending one : pending) {
+    for (Pending sent : pending) {
       try {
-        one.answer.get();
-        receipts.onStored(one.record);
+        sent.answer.get();
+        receipts.onStored(sent.record);
       } catch (ExecutionException e) {
-        again.add(one.record);
+        again.add(sent.record);
         outage = e.getCause() instanceof RetriableException ? e : outage;
       }
     }
@@ -132,54 +132,55 @@ final class KafkaSink implements Sink {
     if (outage != null) {
       throw outage;
     }
-    for (SinkRecord one : again) {
-      sendAlone(one);
+    for (SinkRecord refused : again) {
+      sendAlone(refused);
     }
   }
 
-  private void sendAlone(SinkRecord one)
+  private void sendAlone(SinkRecord sinkRecord)
       throws IOException, ExecutionException, InterruptedException {
     for (int hangUps = 0; hangUps < HANG_UPS_MAX; ) {
-      ProducerRecord<byte[], byte[]> record = record(one);
-      boolean isLarge = isLarge(one, record);
+      ProducerRecord<byte[], byte[]> record = record(sinkRecord);
+      boolean isLarge = isLarge(sinkRecord, record);
       try {
         KafkaProducer<byte[], byte[]> open = isLarge ? producerOfLarge() : producer();
         Future<RecordMetadata> answer = open.send(record);
         open.flush();
         answer.get();
-        receipts.onStored(one);
+        receipts.onStored(sinkRecord);
         return;
       } catch (ExecutionException e) {
         switch (e.getCause()) {
           case InvalidTimestampException unused when keepsTime -> keepsTime = false;
           case NetworkException unused when isLarge -> hangUps++;
           case RecordTooLargeException unused -> {
-            refuseSize(one, "max.message.bytes of the topic, at most 16 MiB");
+            refuseSize(sinkRecord, "max.message.bytes of the topic, at most 16 MiB");
             return;
           }
           case RecordBatchTooLargeException unused -> {
-            refuseSize(one, "max.message.bytes of the topic, at most 16 MiB");
+            refuseSize(sinkRecord, "max.message.bytes of the topic, at most 16 MiB");
             return;
           }
           case InvalidRecordException unused -> {
-            receipts.onRefused(one, "Kafka: " + e.getMessage());
+            receipts.onRefused(sinkRecord, "Kafka: " + e.getMessage());
             return;
           }
           case PolicyViolationException unused -> {
-            receipts.onRefused(one, "Kafka: " + e.getMessage());
+            receipts.onRefused(sinkRecord, "Kafka: " + e.getMessage());
             return;
           }
           case null, default -> throw e;
         }
       }
     }
-    refuseSize(one, "it closes the connection; see socket.request.max.bytes");
+    refuseSize(sinkRecord, "it closes the connection; see socket.request.max.bytes");
   }
 
-  private void refuseSize(SinkRecord one, String limit) {
+  private void refuseSize(SinkRecord sinkRecord, String limit) {
     receipts.onRefused(
-        one,
-        "A record of %d bytes is too large for Kafka (%s)".formatted(one.body().length, limit));
+        sinkRecord,
+        "A record of %d bytes is too large for Kafka (%s)"
+            .formatted(sinkRecord.body().length, limit));
   }
 
   private KafkaProducer<byte[], byte[]> producer() throws IOException {
@@ -196,13 +197,13 @@ final class KafkaSink implements Sink {
     return producerOfLarge;
   }
 
-  private KafkaProducer<byte[], byte[]> open(int requestBytes, boolean repeats) throws IOException {
+  private KafkaProducer<byte[], byte[]> open(int requestBytes, boolean retries) throws IOException {
     int timeout = to.kafka().timeoutMillis();
     Map<String, Object> all = new HashMap<>();
     all.put("acks", "all");
     all.put(
-        "retries", repeats ? Integer.MAX_VALUE : 0); // with retries, it is idempotent by default
-    if (!repeats) {
+        "retries", retries ? Integer.MAX_VALUE : 0); // with retries, it is idempotent by default
+    if (!retries) {
       all.put("enable.idempotence", false);
     }
     all.put("linger.ms", 5);
@@ -213,18 +214,19 @@ final class KafkaSink implements Sink {
     return to.kafka().producer(all);
   }
 
-  private ProducerRecord<byte[], byte[]> record(SinkRecord one) {
+  private ProducerRecord<byte[], byte[]> record(SinkRecord sinkRecord) {
     var record =
         new ProducerRecord<>(
             to.topic(),
-            partition == null ? null : partition(partition.fill(one::value), partitions),
-            keepsTime ? one.timeMillis() : clock.millis(),
-            key.fill(one::value).getBytes(UTF_8),
-            one.body());
-    one.headers()
+            partition == null ? null : partition(partition.fill(sinkRecord::value), partitions),
+            keepsTime ? sinkRecord.timeMillis() : clock.millis(),
+            key.fill(sinkRecord::value).getBytes(UTF_8),
+            sinkRecord.body());
+    sinkRecord
+        .headers()
         .forEach(header -> record.headers().add(header.name(), header.value().getBytes(UTF_8)));
     if (!keepsTime) {
-      record.headers().add(TIME, Long.toString(one.timeMillis()).getBytes(UTF_8));
+      record.headers().add(TIME, Long.toString(sinkRecord.timeMillis()).getBytes(UTF_8));
     }
     return record;
   }
@@ -245,7 +247,7 @@ final class KafkaSink implements Sink {
   public void close() {
     Stream.of(producer, producerOfLarge)
         .filter(Objects::nonNull)
-        .forEach(one -> Kafka.closeUninterrupted(() -> one.close(Duration.ZERO)));
+        .forEach(openProducer -> Kafka.closeUninterrupted(() -> openProducer.close(Duration.ZERO)));
     producer = null;
     producerOfLarge = null;
   }

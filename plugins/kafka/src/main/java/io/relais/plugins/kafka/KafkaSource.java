@@ -113,9 +113,9 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
         break;
       }
       for (ConsumerRecord<byte[], byte[]> record : next) {
-        SourceRecord one = arrival(record);
-        arrivals.add(one);
-        bytes += SourceRecords.bytes(one);
+        SourceRecord sourceRecord = arrival(record);
+        arrivals.add(sourceRecord);
+        bytes += SourceRecords.bytes(sourceRecord);
       }
     }
     return arrivals;
@@ -130,7 +130,7 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
       throws IOException, InterruptedException {
     Set<TopicPartition> all =
         consumer.partitionsFor(topic).stream()
-            .map(one -> new TopicPartition(topic, one.partition()))
+            .map(info -> new TopicPartition(topic, info.partition()))
             .collect(Collectors.toSet());
     if (all.isEmpty()) {
       context.savePosition(missing());

@@ -55,17 +55,17 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
 
   @Override
   public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
-    for (Callback one : callbacks) {
-      if (!(one instanceof OAuthBearerTokenCallback asked)) {
-        throw new UnsupportedCallbackException(one);
+    for (Callback callback : callbacks) {
+      if (!(callback instanceof OAuthBearerTokenCallback tokenCallback)) {
+        throw new UnsupportedCallbackException(callback);
       }
       try {
-        asked.token(fetch(requireNonNull(kafka).access(), kafka.keys()));
+        tokenCallback.token(fetch(requireNonNull(kafka).access(), kafka.keys()));
       } catch (IOException e) {
-        asked.error("no_token", "cannot get a token: " + e.getMessage(), null);
+        tokenCallback.error("no_token", "cannot get a token: " + e.getMessage(), null);
       } catch (InterruptedException unused) {
         Thread.currentThread().interrupt();
-        asked.error("no_token", "the client is stopping", null);
+        tokenCallback.error("no_token", "the client is stopping", null);
       }
     }
   }
@@ -89,14 +89,14 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
                 : "&scope=" + URLEncoder.encode(keys.tokenScope(), UTF_8));
     try (var requests =
         Toolkit.get().http(new Endpoint(url, List.of(login), keys.tokenCa(), access.timeout()))) {
-      HttpSender.Response answer =
+      HttpSender.Response response =
           requests.post(url, "application/x-www-form-urlencoded", form.getBytes(UTF_8));
-      String value = answer.text("/access_token");
-      if (!answer.isSuccess() || value.isEmpty()) {
+      String value = response.text("/access_token");
+      if (!response.isSuccess() || value.isEmpty()) {
         throw new IOException(
-            requests.describe(answer) + (answer.isSuccess() ? " without an access_token" : ""));
+            requests.describe(response) + (response.isSuccess() ? " without an access_token" : ""));
       }
-      Matcher seconds = SECONDS.matcher(answer.text("/expires_in"));
+      Matcher seconds = SECONDS.matcher(response.text("/expires_in"));
       return token(
           value, client, seconds.matches() ? Long.parseLong(seconds.group(1)) : USUAL_SECONDS);
     }

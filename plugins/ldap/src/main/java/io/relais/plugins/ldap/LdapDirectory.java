@@ -122,12 +122,12 @@ public record LdapDirectory(
       if (!bind(dn, password)) {
         return new Finding.Wrong("unknown user or wrong password");
       }
-      Entry own = connection.getEntry(dn, attributes());
-      if (own == null || own.getAttributes().isEmpty()) {
+      Entry userEntry = connection.getEntry(dn, attributes());
+      if (userEntry == null || userEntry.getAttributes().isEmpty()) {
         throw new IOException(
             "users must be allowed to read %s in their own entry".formatted(users.attributes()));
       }
-      return hasName(own, username) ? right(own, username) : Finding.OTHER_SPELLING;
+      return hasName(userEntry, username) ? right(userEntry, username) : Finding.OTHER_SPELLING;
     }
 
     private Finding bindThenSearch(LdapUsers.Principal principal, String username, String password)
@@ -144,9 +144,9 @@ public record LdapDirectory(
             ? new Finding.Wrong("the user has no entry below " + principal.baseDn())
             : AMBIGUOUS;
       }
-      Entry own = found.getFirst();
-      return hasName(own, username) || hasName(own, principal.name(username))
-          ? right(own, username)
+      Entry userEntry = found.getFirst();
+      return hasName(userEntry, username) || hasName(userEntry, principal.name(username))
+          ? right(userEntry, username)
           : Finding.OTHER_SPELLING;
     }
 
@@ -213,7 +213,7 @@ public record LdapDirectory(
     /// The entry contains only the attributes that were asked for, possibly under other names.
     private static boolean hasName(Entry entry, String username) {
       return entry.getAttributes().stream()
-          .anyMatch(one -> List.of(one.getValues()).contains(username));
+          .anyMatch(attribute -> List.of(attribute.getValues()).contains(username));
     }
 
     @Override

@@ -53,8 +53,8 @@ record LdapGroups(String baseDn, String template) {
         PLACEHOLDER
             .matcher(template)
             .replaceAll(
-                one ->
+                match ->
                     Matcher.quoteReplacement(
-                        Filter.encodeValue(one.group(1).equals("dn") ? dn : username))));
+                        Filter.encodeValue(match.group(1).equals("dn") ? dn : username))));
   }
 }

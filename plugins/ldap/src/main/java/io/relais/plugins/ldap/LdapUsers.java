@@ -103,7 +103,12 @@ public sealed interface LdapUsers {
 
     @Override
     public List<String> attributes() {
-      return COMPARISON.matcher(template).results().map(one -> one.group(1)).distinct().toList();
+      return COMPARISON
+          .matcher(template)
+          .results()
+          .map(match -> match.group(1))
+          .distinct()
+          .toList();
     }
   }
 }

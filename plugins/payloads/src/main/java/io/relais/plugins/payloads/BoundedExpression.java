@@ -164,12 +164,12 @@ final class BoundedExpression implements Libraries.Expression {
     if (e instanceof StackOverflowError) {
       return "it is nested too deeply";
     }
-    String what =
+    String message =
         String.valueOf(e.getMessage())
             .replace("JSonataException ", "")
             .replaceAll(" ?\\{\\{\\w+}}", "");
     return e instanceof JException known && known.getLocation() > 0
-        ? what + ", at character " + known.getLocation()
-        : what;
+        ? message + ", at character " + known.getLocation()
+        : message;
   }
 }

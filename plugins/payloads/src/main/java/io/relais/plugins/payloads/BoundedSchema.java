@@ -44,8 +44,9 @@ final class BoundedSchema implements Libraries.Schema {
     SchemaRegistry registry =
         SchemaRegistry.withDefaultDialect(
             SpecificationVersion.DRAFT_2020_12,
-            how ->
-                how.schemaLoader(
+            builder ->
+                builder
+                    .schemaLoader(
                         loader ->
                             loader
                                 .fetchRemoteResources(false)
@@ -56,16 +57,16 @@ final class BoundedSchema implements Libraries.Schema {
                             .preloadSchema(false)
                             .regularExpressionFactory(this::pattern)
                             .build()));
-    String wrong;
+    String problem;
     try {
       JsonNode json = JsonMapper.shared().readTree(text);
-      wrong = null;
+      problem = null;
       for (String draft : drafts(json.path("$schema").asString(""))) {
         if (json instanceof ObjectNode object) {
           object.put("$schema", draft);
         }
-        wrong = firstError(registry.getSchema(SchemaLocation.of(draft)), json);
-        if (wrong == null) {
+        problem = firstError(registry.getSchema(SchemaLocation.of(draft)), json);
+        if (problem == null) {
           break;
         }
       }
@@ -77,8 +78,8 @@ final class BoundedSchema implements Libraries.Schema {
       throw new IllegalArgumentException(
           "is not a self-contained JSON Schema: " + e.getMessage(), e);
     }
-    if (wrong != null) {
-      throw new IllegalArgumentException("is not a JSON Schema: " + wrong);
+    if (problem != null) {
+      throw new IllegalArgumentException("is not a JSON Schema: " + problem);
     }
   }
 
@@ -96,7 +97,7 @@ final class BoundedSchema implements Libraries.Schema {
     return List.of(
         Stream.of(SpecificationVersion.values())
             .map(SpecificationVersion::getDialectId)
-            .filter(one -> one.replace("#", "").endsWith(".org/" + path))
+            .filter(dialectId -> dialectId.replace("#", "").endsWith(".org/" + path))
             .findFirst()
             .orElse(written.isEmpty() ? newest : written));
   }
@@ -109,15 +110,17 @@ final class BoundedSchema implements Libraries.Schema {
   @Override
   public void check(@Nullable Object value) throws Unreadable {
     effort = new EvaluationBudget(timeout);
-    String wrong;
+    String problem;
     try {
-      wrong = firstError(schema, JsonMapper.shared().readTree(Trees.json(value)));
+      problem = firstError(schema, JsonMapper.shared().readTree(Trees.json(value)));
     } catch (RuntimeException | StackOverflowError e) {
       effort.throwIfExceeded("The schema");
-      wrong = requireNonNullElse(e.getMessage(), "the schema refers to itself in an infinite loop");
+      problem =
+          requireNonNullElse(e.getMessage(), "the schema refers to itself in an infinite loop");
     }
-    if (wrong != null) {
-      throw new Unreadable(Reason.SCHEMA, "The payload does not match the schema: " + wrong + ".");
+    if (problem != null) {
+      throw new Unreadable(
+          Reason.SCHEMA, "The payload does not match the schema: " + problem + ".");
     }
   }
 
@@ -131,7 +134,7 @@ final class BoundedSchema implements Libraries.Schema {
           }
         };
     Consumer<ExecutionContext> failingFast =
-        own -> own.executionConfig(config -> config.failFast(true));
+        execution -> execution.executionConfig(config -> config.failFast(true));
     return by.validate(context, json, OutputFormat.DEFAULT, failingFast).stream()
         .findFirst()
         .map(error -> (error.getInstanceLocation() + " " + error.getMessage()).strip())

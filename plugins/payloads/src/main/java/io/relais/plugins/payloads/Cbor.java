@@ -108,8 +108,8 @@ final class Cbor {
     };
   }
 
-  private static Unreadable invalid(String what) {
+  private static Unreadable invalid(String problem) {
     return new Unreadable(
-        Reason.INVALID_PAYLOAD, "The payload cannot be read as CBOR: " + what + ".");
+        Reason.INVALID_PAYLOAD, "The payload cannot be read as CBOR: " + problem + ".");
   }
 }

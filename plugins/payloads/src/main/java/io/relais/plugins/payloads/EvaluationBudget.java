@@ -55,9 +55,9 @@ final class EvaluationBudget {
     }
   }
 
-  void require(boolean holds, String otherwise) {
-    if (!holds) {
-      excess = otherwise;
+  void require(boolean condition, String problem) {
+    if (!condition) {
+      excess = problem;
       throw new Exceeded();
     }
   }

@@ -22,8 +22,8 @@ final class GuardedFunctions {
   private final Supplier<EvaluationBudget> effort;
   private final LongSupplier millis;
 
-  GuardedFunctions(Supplier<EvaluationBudget> effort, LongSupplier millis) {
-    this.effort = effort;
+  GuardedFunctions(Supplier<EvaluationBudget> budget, LongSupplier millis) {
+    this.effort = budget;
     this.millis = millis;
   }
 
@@ -77,13 +77,13 @@ final class GuardedFunctions {
   }
 
   /// Pays for finding them.
-  static long matches(Pattern pattern, String text, EvaluationBudget effort) {
+  static long matches(Pattern pattern, String text, EvaluationBudget budget) {
     long count = 0;
-    effort.spend(1);
-    for (Matcher match = effort.matcher(pattern, text); match.find(); count++) {
-      effort.spend(MATCH_UNITS);
+    budget.spend(1);
+    for (Matcher match = budget.matcher(pattern, text); match.find(); count++) {
+      budget.spend(MATCH_UNITS);
       for (int group = 1; group <= match.groupCount(); group++) {
-        effort.spend((long) EvaluationBudget.VALUE + match.end(group) - match.start(group));
+        budget.spend((long) EvaluationBudget.VALUE + match.end(group) - match.start(group));
       }
     }
     return count;

@@ -100,8 +100,8 @@ final class MessagePackReader {
     return from.readPayload(count);
   }
 
-  private static Unreadable invalid(String what) {
+  private static Unreadable invalid(String problem) {
     return new Unreadable(
-        Reason.INVALID_PAYLOAD, "The payload cannot be read as MessagePack: " + what + ".");
+        Reason.INVALID_PAYLOAD, "The payload cannot be read as MessagePack: " + problem + ".");
   }
 }

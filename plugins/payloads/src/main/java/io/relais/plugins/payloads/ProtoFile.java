@@ -123,20 +123,23 @@ final class ProtoFile {
     String name = Trees.join(scope, type.getName());
     if (type instanceof EnumElement declared) {
       Map<Integer, String> constants = new HashMap<>();
-      declared.getConstants().forEach(one -> constants.putIfAbsent(one.getTag(), one.getName()));
+      declared
+          .getConstants()
+          .forEach(constant -> constants.putIfAbsent(constant.getTag(), constant.getName()));
       enums.put(name, constants);
     } else if (type instanceof MessageElement declared) {
       Map<Integer, Field> fields = new LinkedHashMap<>();
       declared
           .getFields()
-          .forEach(one -> fields.put(one.getTag(), field(name, one, mayBeImplicit)));
+          .forEach(element -> fields.put(element.getTag(), field(name, element, mayBeImplicit)));
       declared
           .getOneOfs()
           .forEach(
               choice ->
                   choice
                       .getFields()
-                      .forEach(one -> fields.put(one.getTag(), field(name, one, false))));
+                      .forEach(
+                          element -> fields.put(element.getTag(), field(name, element, false))));
       messages.put(name, fields);
       declared.getNestedTypes().forEach(inner -> declare(name, inner, mayBeImplicit));
     }
@@ -170,9 +173,9 @@ final class ProtoFile {
   private static boolean isImplicit(List<OptionElement> options, boolean otherwise) {
     return options.stream()
         .map(OptionElement::toSchema)
-        .filter(one -> one.contains("field_presence"))
+        .filter(option -> option.contains("field_presence"))
         .findFirst()
-        .map(one -> one.contains("IMPLICIT"))
+        .map(option -> option.contains("IMPLICIT"))
         .orElse(otherwise);
   }
 
@@ -194,9 +197,9 @@ final class ProtoFile {
     return resolve(scope.substring(0, Math.max(0, scope.lastIndexOf('.'))), type);
   }
 
-  /// @param wanted with or without its package; null: the one that no other message contains
-  String choose(@Nullable String wanted) {
-    List<String> own =
+  /// @param requestedName with or without its package; null: the one that no other message contains
+  String choose(@Nullable String requestedName) {
+    List<String> declaredNames =
         messages.keySet().stream()
             .filter(name -> !name.startsWith("google.protobuf.") && !name.contains(" "))
             .toList();
@@ -208,19 +211,21 @@ final class ProtoFile {
                 .filter(type -> !type.equals(name))
                 .forEach(inner::add));
     List<String> found =
-        own.stream()
+        declaredNames.stream()
             .filter(
                 name ->
-                    wanted == null
+                    requestedName == null
                         ? !inner.contains(name)
-                        : own.contains(wanted) ? name.equals(wanted) : name.endsWith("." + wanted))
+                        : declaredNames.contains(requestedName)
+                            ? name.equals(requestedName)
+                            : name.endsWith("." + requestedName))
             .toList();
     if (found.size() != 1) {
       throw new IllegalArgumentException(
-          own.isEmpty()
+          declaredNames.isEmpty()
               ? "defines no message"
               : "has the messages "
-                  + String.join(", ", own)
+                  + String.join(", ", declaredNames)
                   + "; name one of them in proto-message");
     }
     return found.getFirst();

@@ -92,7 +92,8 @@ final class ProtobufParser implements Libraries.Parser {
 
   private static Object entries(List<Object> entries) {
     Map<String, @Nullable Object> map = new LinkedHashMap<>();
-    entries.forEach(one -> map.put(String.valueOf(Trees.at(one, "key")), Trees.at(one, "value")));
+    entries.forEach(
+        entry -> map.put(String.valueOf(Trees.at(entry, "key")), Trees.at(entry, "value")));
     return map;
   }
 

@@ -20,7 +20,7 @@ class BinaryFuzzTest implements FuzzTarget {
               Layout.of(Format.SPARKPLUG, null, null),
               Layout.of(Format.PROTOBUF, BinaryPayloadsTest.PROTO, null),
               Layout.of(Format.PROTOBUF, "message A { repeated A a = 1; }", "A"))
-          .map(one -> new Decoder("", one, BinaryPayloadsTest.LIBRARIES))
+          .map(layout -> new Decoder("", layout, BinaryPayloadsTest.LIBRARIES))
           .toList();
 
   @Override

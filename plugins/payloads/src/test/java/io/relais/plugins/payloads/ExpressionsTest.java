@@ -62,7 +62,7 @@ class ExpressionsTest {
   void greedy_expressions_are_ended(String expression) {
     assertThatThrownBy(() -> result(expression))
         .isInstanceOfSatisfying(
-            Unreadable.class, why -> assertThat(why.reason()).isEqualTo("too-large"));
+            Unreadable.class, failure -> assertThat(failure.reason()).isEqualTo("too-large"));
   }
 
   @ParameterizedTest

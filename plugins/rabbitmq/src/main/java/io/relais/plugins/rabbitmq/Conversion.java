@@ -52,14 +52,14 @@ record Conversion(@Nullable String dot) {
   }
 
   /// @param frameBytes all properties must fit into one frame; 0: it has no limit
-  AMQP.BasicProperties properties(SinkRecord one, int frameBytes) {
-    Message message = one.message();
+  AMQP.BasicProperties properties(SinkRecord record, int frameBytes) {
+    Message message = record.message();
     Map<String, Object> headers = new LinkedHashMap<>();
     long room =
         frameBytes == 0
             ? HEADER_BYTES_MAX
             : Math.min(HEADER_BYTES_MAX, frameBytes - OTHER_PROPERTIES_BYTES);
-    for (Message.UserProperty header : one.headers()) {
+    for (Message.UserProperty header : record.headers()) {
       String name = header.name();
       long bytes = 6L + (name + header.value()).getBytes(UTF_8).length;
       // RabbitMQ acts on these headers.
@@ -81,12 +81,12 @@ record Conversion(@Nullable String dot) {
     }
     return new AMQP.BasicProperties.Builder()
         .deliveryMode(PERSISTENT)
-        .messageId(one.id())
-        .contentType(ifShort(one.contentType()))
+        .messageId(record.id())
+        .contentType(ifShort(record.contentType()))
         // RabbitMQ closes the channel for the name of its direct replies.
         .replyTo("amq.rabbitmq.reply-to".equals(replyTo) ? null : replyTo)
         .correlationId(correlationId)
-        .timestamp(Date.from(Instant.ofEpochMilli(one.timeMillis())))
+        .timestamp(Date.from(Instant.ofEpochMilli(record.timeMillis())))
         .headers(headers)
         .build();
   }

@@ -44,9 +44,9 @@ final class PublishProbe {
     Map<String, String> refusals = new HashMap<>();
     if (!unknown.isEmpty() && attempt(unknown, new byte[0]) != null) {
       for (String key : unknown) {
-        String why = attempt(List.of(key), new byte[0]);
-        if (why != null) {
-          refusals.put(key, why);
+        String reason = attempt(List.of(key), new byte[0]);
+        if (reason != null) {
+          refusals.put(key, reason);
         }
         onProgress.run();
       }

@@ -63,7 +63,9 @@ public final class RabbitMq {
     }
     try {
       return factory.newConnection(
-          url.addresses().stream().map(one -> new Address(one.host(), one.port())).toList(),
+          url.addresses().stream()
+              .map(address -> new Address(address.host(), address.port()))
+              .toList(),
           "relais");
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
       throw failure(remote, e);

@@ -99,7 +99,7 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
           queue,
           false,
           Map.of(OFFSET, from),
-          (unused, one) -> arrived.add(one),
+          (unused, delivery) -> arrived.add(delivery),
           unused -> isGone = true);
     }
 
@@ -138,12 +138,12 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
         throw RabbitMq.failure(remote, e);
       }
       List<Stored> records = new ArrayList<>();
-      for (Delivery one : all) {
-        Map<String, Object> headers = one.getProperties().getHeaders();
+      for (Delivery delivery : all) {
+        Map<String, Object> headers = delivery.getProperties().getHeaders();
         if (headers == null || !(headers.get(OFFSET) instanceof Long index)) {
           throw new IOException(RabbitMqLog.this + " is not a stream");
         }
-        records.add(new Stored(index, one.getBody()));
+        records.add(new Stored(index, delivery.getBody()));
       }
       return records;
     }

@@ -50,10 +50,10 @@ final class RabbitMqSink implements Sink {
   /// failure, the parts begin with a single message.
   private int partMessages = PART_MESSAGES;
 
-  RabbitMqSink(RabbitMqSinkSettings to) {
-    this.to = to;
-    this.conversion = new Conversion(to.dot());
-    this.routingKey = to.routingKey();
+  RabbitMqSink(RabbitMqSinkSettings settings) {
+    this.to = settings;
+    this.conversion = new Conversion(settings.dot());
+    this.routingKey = settings.routingKey();
   }
 
   @Override
@@ -87,7 +87,7 @@ final class RabbitMqSink implements Sink {
     if (channel == null) {
       Channel created = open.createChannel();
       created.confirmSelect();
-      created.addReturnListener(one -> returned.add(one.getProperties().getMessageId()));
+      created.addReturnListener(message -> returned.add(message.getProperties().getMessageId()));
       created.addConfirmListener(
           (tag, multiple) -> onAnswer(tag, multiple, true),
           (tag, multiple) -> onAnswer(tag, multiple, false));
@@ -97,22 +97,22 @@ final class RabbitMqSink implements Sink {
   }
 
   private void onAnswer(long tag, boolean multiple, boolean isAck) {
-    Map<Long, SinkRecord> answered = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
-    for (SinkRecord one : answered.values()) {
-      if (returned.contains(one.id())) {
+    Map<Long, SinkRecord> confirmed = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
+    for (SinkRecord record : confirmed.values()) {
+      if (returned.contains(record.id())) {
         receipts.onRefused(
-            one,
+            record,
             "RabbitMQ: no queue matches the routing key %s; create or bind one"
-                .formatted(key(one)));
+                .formatted(key(record)));
       } else if (isAck) {
-        receipts.onStored(one);
+        receipts.onStored(record);
       }
     }
-    answered.clear();
+    confirmed.clear();
   }
 
-  private String key(SinkRecord one) {
-    return routingKey.fill(name -> conversion.key(one.value(name)));
+  private String key(SinkRecord record) {
+    return routingKey.fill(name -> conversion.key(record.value(name)));
   }
 
   private void publish(Channel open, List<SinkRecord> all, Runnable onProgress)
@@ -125,25 +125,25 @@ final class RabbitMqSink implements Sink {
     long bytes = 0;
 
     for (int i = 0; i < all.size(); i++) {
-      SinkRecord one = all.get(i);
+      SinkRecord record = all.get(i);
       String key = keys.get(i);
       String refusal =
           Conversion.isShort(key) ? refusals.get(key) : "A routing key has more than 255 bytes";
-      refusal = refusal == null ? trial.refusal(key, one.body()) : refusal;
+      refusal = refusal == null ? trial.refusal(key, record.body()) : refusal;
       onProgress.run();
       if (refusal != null) {
-        receipts.onRefused(one, refusal);
+        receipts.onRefused(record, refusal);
         continue;
       }
 
-      unconfirmed.put(open.getNextPublishSeqNo(), one);
+      unconfirmed.put(open.getNextPublishSeqNo(), record);
       open.basicPublish(
           to.exchangeName(),
           key,
           true,
-          conversion.properties(one, open.getConnection().getFrameMax()),
-          one.body());
-      bytes += one.body().length;
+          conversion.properties(record, open.getConnection().getFrameMax()),
+          record.body());
+      bytes += record.body().length;
       if (++count >= partMessages || bytes > PART_BYTES) {
         awaitConfirms(open);
         partMessages = Math.min(PART_MESSAGES, 2 * partMessages);

@@ -85,10 +85,11 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
         queue,
         false,
         arguments,
-        (unused, one) ->
+        (unused, delivery) ->
             inbox.delivered.add(
                 new Tagged(
-                    one.getEnvelope().getDeliveryTag(), arrival(one, context.payloadBytesMax()))),
+                    delivery.getEnvelope().getDeliveryTag(),
+                    arrival(delivery, context.payloadBytesMax()))),
         unused -> inbox.cancelled.set(true));
     return inbox;
   }
@@ -110,34 +111,34 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
         throw new IOException("the queue %s is gone".formatted(queue));
       }
       if (first != null) {
-        List<Tagged> some = new ArrayList<>(List.of(first));
-        inbox.delivered.drainTo(some);
-        BitSet rejected = context.publish(some.stream().map(Tagged::arrival).toList());
+        List<Tagged> batch = new ArrayList<>(List.of(first));
+        inbox.delivered.drainTo(batch);
+        BitSet rejected = context.publish(batch.stream().map(Tagged::arrival).toList());
         if (inbox.isStream && first.offset() >= 0) {
-          offset.onPublished(first.offset(), some.getLast().offset());
+          offset.onPublished(first.offset(), batch.getLast().offset());
           rejected.clear(); // a stream takes no rejections
         }
-        acknowledge(channel, some, rejected);
+        acknowledge(channel, batch, rejected);
       }
     }
   }
 
   /// Rejected messages go to the dead letter exchange of the queue, if it has one.
-  private static void acknowledge(Channel channel, List<Tagged> some, BitSet rejected)
+  private static void acknowledge(Channel channel, List<Tagged> batch, BitSet rejected)
       throws IOException {
     for (int i : rejected.stream().toArray()) {
-      channel.basicReject(some.get(i).tag, false);
+      channel.basicReject(batch.get(i).tag, false);
     }
-    int last = rejected.previousClearBit(some.size() - 1);
+    int last = rejected.previousClearBit(batch.size() - 1);
     if (last >= 0) {
-      channel.basicAck(some.get(last).tag, true);
+      channel.basicAck(batch.get(last).tag, true);
     }
   }
 
-  private SourceRecord arrival(Delivery one, int payloadBytesMax) {
+  private SourceRecord arrival(Delivery delivery, int payloadBytesMax) {
     return new SourceRecord(
-        conversion.topic(one.getEnvelope().getRoutingKey()),
-        conversion.headers(one.getProperties()),
-        SourceRecords.cut(one.getBody(), payloadBytesMax));
+        conversion.topic(delivery.getEnvelope().getRoutingKey()),
+        conversion.headers(delivery.getProperties()),
+        SourceRecords.cut(delivery.getBody(), payloadBytesMax));
   }
 }

@@ -49,10 +49,10 @@ final class Candidacy {
         || term == doubtedTerm && now - sinceNanos < BETWEEN_DOUBTS_NANOS) {
       return;
     }
-    String own = division.getId().toString();
+    String localId = division.getId().toString();
     long before =
         voters(division).stream()
-            .filter(one -> !one.equals(member) && one.toString().compareTo(own) < 0)
+            .filter(voter -> !voter.equals(member) && voter.toString().compareTo(localId) < 0)
             .count();
     doubted = member;
     doubtedTerm = term;
@@ -62,7 +62,7 @@ final class Candidacy {
   }
 
   private static List<RaftPeerId> voters(RaftServer.Division division) {
-    return division.getRaftConf().getCurrentPeers().stream().map(one -> one.getId()).toList();
+    return division.getRaftConf().getCurrentPeers().stream().map(peer -> peer.getId()).toList();
   }
 
   synchronized boolean doubts(RaftServer.Division division) {
@@ -80,11 +80,12 @@ final class Candidacy {
     if (!doubts(division)) {
       return false;
     }
-    TermIndex own = division.getRaftLog().getLastEntryTermIndex();
-    boolean isFit =
-        own == null || own.compareTo(TermIndex.valueOf(preVote.getCandidateLastEntry())) <= 0;
-    standsAtNanos = System.nanoTime() + (isFit ? TURN_NANOS : 0);
-    return isFit;
+    TermIndex localLastEntry = division.getRaftLog().getLastEntryTermIndex();
+    boolean isUpToDate =
+        localLastEntry == null
+            || localLastEntry.compareTo(TermIndex.valueOf(preVote.getCandidateLastEntry())) <= 0;
+    standsAtNanos = System.nanoTime() + (isUpToDate ? TURN_NANOS : 0);
+    return isUpToDate;
   }
 
   /// Call this often while it [#doubts].
@@ -106,16 +107,16 @@ final class Candidacy {
       return false;
     }
     long now = System.nanoTime();
-    long chance = ThreadLocalRandom.current().nextLong(RETRY_NANOS);
+    long jitter = ThreadLocalRandom.current().nextLong(RETRY_NANOS);
     long term = division.getInfo().getCurrentTerm();
     if (term != seenTerm) { // an election is under way
       seenTerm = term;
-      standsAtNanos = now + TURN_NANOS + 4 * chance;
+      standsAtNanos = now + TURN_NANOS + 4 * jitter;
     }
     if (now - standsAtNanos < 0) {
       return false;
     }
-    standsAtNanos = now + RETRY_NANOS + chance;
+    standsAtNanos = now + RETRY_NANOS + jitter;
     return true;
   }
 }

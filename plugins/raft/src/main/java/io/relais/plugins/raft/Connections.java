@@ -96,10 +96,10 @@ final class Connections implements RaftServerRpc {
 
   private byte[] ask(RaftRpcRequestProto head, byte[] request) throws IOException {
     String member = head.getReplyId().toStringUtf8();
-    Line kept = idle.remove(member);
-    if (kept != null) {
+    Line idleLine = idle.remove(member);
+    if (idleLine != null) {
       try {
-        return ask(member, kept, request);
+        return ask(member, idleLine, request);
       } catch (InterruptedIOException e) { // it is too late for another attempt
         throw e;
       } catch (IOException e) {
@@ -113,9 +113,9 @@ final class Connections implements RaftServerRpc {
     boolean isKept = false;
     try {
       line.send(request);
-      byte[] answer = line.receive(Frame.ANSWER_BYTES_MAX, ANSWER_TIME);
+      byte[] response = line.receive(Frame.ANSWER_BYTES_MAX, ANSWER_TIME);
       isKept = idle.putIfAbsent(member, line) == null && !closed;
-      return answer;
+      return response;
     } finally {
       if (!isKept) {
         line.close();

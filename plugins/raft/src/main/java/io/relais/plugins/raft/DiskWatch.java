@@ -29,8 +29,8 @@ final class DiskWatch {
     private long index;
     private long sinceNanos;
 
-    Duration poll(long at, long wanted, long nowNanos) {
-      if (at != index || wanted <= at || sinceNanos == 0) {
+    Duration poll(long at, long target, long nowNanos) {
+      if (at != index || target <= at || sinceNanos == 0) {
         index = at;
         sinceNanos = nowNanos;
       }
@@ -89,9 +89,13 @@ final class DiskWatch {
     record Match(FollowerInfo follower, long index) {} // the index moves while this sorts
     List<FollowerInfo> best =
         followers.all().stream()
-            .filter(one -> voters.stream().anyMatch(voter -> voter.getId().equals(one.getId())))
-            .filter(one -> one.getLastRpcResponseTime().elapsedTimeMs() < WRITE_MAX.toMillis())
-            .map(one -> new Match(one, one.getMatchIndex()))
+            .filter(
+                follower ->
+                    voters.stream().anyMatch(voter -> voter.getId().equals(follower.getId())))
+            .filter(
+                follower ->
+                    follower.getLastRpcResponseTime().elapsedTimeMs() < WRITE_MAX.toMillis())
+            .map(follower -> new Match(follower, follower.getMatchIndex()))
             .sorted(Comparator.comparingLong(Match::index).reversed())
             .limit(majority)
             .map(Match::follower)

@@ -89,8 +89,8 @@ final class GrpcLine implements Line {
   private <T extends MessageLite> StreamObserver<T> answersOf(Frame kind) {
     return new StreamObserver<>() {
       @Override
-      public void onNext(T answer) {
-        answers.add(CompletableFuture.completedFuture(kind.with(answer)));
+      public void onNext(T response) {
+        answers.add(CompletableFuture.completedFuture(kind.with(response)));
       }
 
       @Override
@@ -110,14 +110,14 @@ final class GrpcLine implements Line {
   @Override
   public byte[] receive(int bytesMax, Duration timeout) throws IOException {
     try {
-      CompletableFuture<byte[]> answer =
+      CompletableFuture<byte[]> response =
           timeout.isZero()
               ? answers.take()
               : answers.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      if (answer == null) {
+      if (response == null) {
         throw new SocketTimeoutException("The node is not responding");
       }
-      return answer.get();
+      return response.get();
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (InterruptedException unused) {

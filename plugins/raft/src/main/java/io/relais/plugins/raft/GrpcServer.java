@@ -26,7 +26,7 @@ final class GrpcServer {
   private GrpcServer() {}
 
   static Closeable start(
-      RaftServer server, RaftRequestHandler addressee, Consensus.Settings settings) {
+      RaftServer server, RaftRequestHandler handler, Consensus.Settings settings) {
     requireFree(settings.bind());
     RaftProperties all = server.getProperties();
     GrpcConfigKeys.Server.setHost(all, settings.bind().getHostString());
@@ -37,7 +37,7 @@ final class GrpcServer {
     if (tls != null) {
       GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.trust(), true));
     }
-    RaftServerRpc grpc = new GrpcFactory(parameters).newRaftServerRpc(checking(server, addressee));
+    RaftServerRpc grpc = new GrpcFactory(parameters).newRaftServerRpc(checking(server, handler));
     try {
       grpc.start();
     } catch (IOException e) {
@@ -46,7 +46,7 @@ final class GrpcServer {
     return grpc;
   }
 
-  private static RaftServer checking(RaftServer server, RaftRequestHandler addressee) {
+  private static RaftServer checking(RaftServer server, RaftRequestHandler handler) {
     return (RaftServer)
         Proxy.newProxyInstance(
             RaftServer.class.getClassLoader(),
@@ -54,9 +54,9 @@ final class GrpcServer {
             (unused, method, arguments) -> {
               try {
                 return switch (arguments == null ? null : arguments[0]) {
-                  case AppendEntriesRequestProto request -> addressee.append(request);
-                  case InstallSnapshotRequestProto request -> addressee.checkpoint(request);
-                  case RequestVoteRequestProto request -> addressee.vote(request);
+                  case AppendEntriesRequestProto request -> handler.append(request);
+                  case InstallSnapshotRequestProto request -> handler.checkpoint(request);
+                  case RequestVoteRequestProto request -> handler.vote(request);
                   case null, default -> method.invoke(server, arguments);
                 };
               } catch (InvocationTargetException e) {

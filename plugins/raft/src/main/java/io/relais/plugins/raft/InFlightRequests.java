@@ -77,7 +77,7 @@ final class InFlightRequests {
   synchronized OptionalLong firstEntry() {
     return requests.values().stream()
         .mapToLong(Request::firstEntry)
-        .filter(one -> one != NO_ENTRY)
+        .filter(index -> index != NO_ENTRY)
         .min();
   }
 

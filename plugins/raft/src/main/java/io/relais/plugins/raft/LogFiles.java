@@ -33,7 +33,8 @@ public final class LogFiles implements Consensus.StoredLog {
   }
 
   @Override
-  public long read(long after, long last, BiConsumer<Position, byte[]> each) throws IOException {
+  public long read(long after, long last, BiConsumer<Position, byte[]> consumer)
+      throws IOException {
     long reached = after;
     for (Segment segment : Segment.allIn(root.resolve("current"))) {
       long next = reached + 1;
@@ -43,7 +44,7 @@ public final class LogFiles implements Consensus.StoredLog {
                 entry -> {
                   long index = entry.getIndex();
                   if (index >= next && index <= last && entry.hasStateMachineLogEntry()) {
-                    each.accept(
+                    consumer.accept(
                         new Position(entry.getTerm(), index),
                         entry.getStateMachineLogEntry().getLogData().toByteArray());
                   }

@@ -134,7 +134,7 @@ final class LogInspection {
         .toList();
   }
 
-  private static LogException damage(String what) {
-    return new LogException("The cluster log is incomplete: " + what, null, true);
+  private static LogException damage(String detail) {
+    return new LogException("The cluster log is incomplete: " + detail, null, true);
   }
 }

@@ -88,5 +88,5 @@ public final class NoMetrics extends MetricRegistries {
   public void enableJmxReporter() {}
 
   @Override
-  public void enableConsoleReporter(TimeDuration each) {}
+  public void enableConsoleReporter(TimeDuration interval) {}
 }

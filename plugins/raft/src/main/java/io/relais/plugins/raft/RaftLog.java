@@ -407,10 +407,10 @@ public final class RaftLog implements Consensus.Log {
     CompletableFuture<RaftClientReply> ask() throws IOException;
   }
 
-  private static void ask(String failure, Question question) {
+  private static void ask(String failure, Question request) {
     RaftClientReply reply;
     try {
-      reply = question.ask().join();
+      reply = request.ask().join();
     } catch (IOException | RuntimeException e) {
       throw new LogException(failure, e);
     }

@@ -105,10 +105,10 @@ final class RaftReplica extends BaseStateMachine {
   public CompletableFuture<Void> flush(long index) {
     disk.onSync(index);
     ratis.cache.trim(requireNonNull(division));
-    LogFolder own = folder;
+    LogFolder logFolder = folder;
     try {
-      if (own != null) {
-        own.sync();
+      if (logFolder != null) {
+        logFolder.sync();
       }
       if (!hasFreedBuffer) {
         hasFreedBuffer = true;
@@ -177,9 +177,9 @@ final class RaftReplica extends BaseStateMachine {
   @Override
   public void close() throws IOException {
     fetcher.shutdownNow();
-    SyncedMark own = mark;
-    if (own != null) {
-      own.close();
+    SyncedMark syncedMark = mark;
+    if (syncedMark != null) {
+      syncedMark.close();
     }
     super.close();
   }

@@ -59,8 +59,8 @@ record Segment(Path file, long first, long last) {
     return found;
   }
 
-  /// @param each gets the intact entries. They refer to the bytes of the whole file
-  Contents read(Consumer<LogEntryProto> each) throws IOException {
+  /// @param consumer gets the intact entries. They refer to the bytes of the whole file
+  Contents read(Consumer<LogEntryProto> consumer) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     long next = first;
     int end = 0;
@@ -71,7 +71,7 @@ record Segment(Path file, long first, long last) {
         if (entry == null || entry.getIndex() != next) {
           break;
         }
-        each.accept(entry);
+        consumer.accept(entry);
         end += size;
       }
     }

@@ -87,7 +87,7 @@ final class Sender extends LogAppenderBase {
   public void run() throws InterruptedException {
     long failures = 0; // of connections that did not last
     while (isRunning()) {
-      Timestamp begun = Timestamp.currentTime();
+      Timestamp startTime = Timestamp.currentTime();
       try (var opened = new EntryStream(this, connections.open(member))) {
         stream = opened;
         triggerHeartbeat();
@@ -100,7 +100,7 @@ final class Sender extends LogAppenderBase {
           pauseAfter(getFollower().getErrorState().getErrorCountToDelay());
         }
       } catch (IOException e) {
-        failures = begun.elapsedTimeMs() < LASTING_MILLIS ? failures + 1 : 0;
+        failures = startTime.elapsedTimeMs() < LASTING_MILLIS ? failures + 1 : 0;
         LOG.debug("The log cannot be sent to {}: {}", member, e.toString());
       } finally {
         stream = null;
@@ -238,8 +238,8 @@ final class Sender extends LogAppenderBase {
   }
 
   /// The log of the follower does not end before this entry.
-  void onMismatch(long firstEntry, long wanted) {
-    getFollower().setNextIndex(getNextIndexForInconsistency(firstEntry, wanted));
+  void onMismatch(long firstEntry, long requestedIndex) {
+    getFollower().setNextIndex(getNextIndexForInconsistency(firstEntry, requestedIndex));
   }
 
   /// Can take the lock of Ratis, so hold no other.

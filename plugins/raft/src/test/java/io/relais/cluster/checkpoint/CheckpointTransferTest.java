@@ -136,7 +136,7 @@ class CheckpointTransferTest {
     assertThatThrownBy(() -> receiver.download("n1", Position.NONE))
         .hasMessageContaining(".refused");
     try (Stream<Path> all = Files.walk(home.resolve("n1"))) {
-      for (Path copy : all.filter(one -> one.endsWith(refused.getFileName())).toList()) {
+      for (Path copy : all.filter(path -> path.endsWith(refused.getFileName())).toList()) {
         Files.delete(copy);
       }
     }

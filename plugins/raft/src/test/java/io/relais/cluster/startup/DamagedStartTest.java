@@ -223,9 +223,9 @@ class DamagedStartTest {
       case WITNESS -> apply(FileFault.MISSING, name, ".*[.]sst");
       case DAMAGED_LOG -> {
         // An earlier start has made a checkpoint at the last entry.
-        Membership own = requireNonNull(new MembershipFiles(cluster.data(name)).read());
+        Membership membership = requireNonNull(new MembershipFiles(cluster.data(name)).read());
         try (EntryApplier entries =
-            new NodeFiles(cluster.data(name), ENGINES).open(own, Clock.SYSTEM)) {
+            new NodeFiles(cluster.data(name), ENGINES).open(membership, Clock.SYSTEM)) {
           entries.own.state.close();
         }
         apply(FileFault.MISSING, name, "log/.*/log_inprogress_.*");

@@ -391,8 +391,8 @@ class DataInspectionTest {
 
   @Test
   void a_recovery_names_the_members_that_the_configuration_omits() throws IOException {
-    Membership own = new MembershipFiles(copy(samples.current().resolve("n2"), data)).read();
-    Map<String, InetSocketAddress> listed = requireNonNull(own).roster().addresses();
+    Membership membership = new MembershipFiles(copy(samples.current().resolve("n2"), data)).read();
+    Map<String, InetSocketAddress> listed = requireNonNull(membership).roster().addresses();
     listed.remove("n3");
 
     var target = new Recovery.Target("n2", Roster.ofFounders(listed));
@@ -492,19 +492,19 @@ class DataInspectionTest {
   }
 
   private int countDocuments(Verdict verdict) throws IOException {
-    Membership own = verdict.membership();
-    if (own == null) {
+    Membership membership = verdict.membership();
+    if (membership == null) {
       try (Tables tables = ENGINES.openTables(data.resolve("state"))) {
         return countDocuments(tables);
       }
     }
-    assertThat(own).isEqualTo(new MembershipFiles(samples.current().resolve("n2")).read());
+    assertThat(membership).isEqualTo(new MembershipFiles(samples.current().resolve("n2")).read());
     assertThat(new ClusterHints(data).readAddresses()).isIn(SampleDirectories.ADDRESSES, Map.of());
     var files = new NodeFiles(data, ENGINES);
     files.follow(verdict);
-    try (EntryApplier entries = files.open(own, Clock.SYSTEM);
+    try (EntryApplier entries = files.open(membership, Clock.SYSTEM);
         Tables tables = entries.own.tables) {
-      var log = ENGINES.consensus().stored(files.logFolder, own.cluster());
+      var log = ENGINES.consensus().stored(files.logFolder, membership.cluster());
       log.read(entries.last().index(), Long.MAX_VALUE, entries::replay);
       return countDocuments(tables);
     }

@@ -144,8 +144,8 @@ class NodeFilesTest {
   private int repairsAtStart() throws IOException {
     Verdict verdict = DataInspection.inspect(data, ENGINES, false);
     open().follow(verdict);
-    Membership own = Objects.requireNonNull(verdict.membership());
-    try (EntryApplier entries = open().open(own, Clock.SYSTEM)) {
+    Membership membership = Objects.requireNonNull(verdict.membership());
+    try (EntryApplier entries = open().open(membership, Clock.SYSTEM)) {
       assertThat(entries.last()).isEqualTo(new Position(1, 5));
       entries.own.state.close();
     }

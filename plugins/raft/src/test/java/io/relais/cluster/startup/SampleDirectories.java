@@ -63,9 +63,15 @@ record SampleDirectories(Path current, Path older) {
     for (Path root : List.of(current, older)) {
       Path folder = Files.createDirectories(home.resolve(root.getFileName()));
       var files = new MembershipFiles(copy(root.resolve(node), folder.resolve(node)));
-      Membership own = requireNonNull(files.read());
-      files.write(new Membership(own.phase(), own.cluster(), own.node(), own.roster(), "redis"));
-      DataDirectory.delete(files.data().resolve("log").resolve(own.cluster().toString()));
+      Membership membership = requireNonNull(files.read());
+      files.write(
+          new Membership(
+              membership.phase(),
+              membership.cluster(),
+              membership.node(),
+              membership.roster(),
+              "redis"));
+      DataDirectory.delete(files.data().resolve("log").resolve(membership.cluster().toString()));
     }
     return converted;
   }

@@ -125,10 +125,10 @@ class PowerCutTest {
   @BeforeEach
   void findPorts() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (var one = new ServerSocket(0, 1, loopback);
-        var other = new ServerSocket(0, 1, loopback)) {
-      addresses.put("n1", new InetSocketAddress(loopback, one.getLocalPort()));
-      addresses.put("n2", new InetSocketAddress(loopback, other.getLocalPort()));
+    try (var first = new ServerSocket(0, 1, loopback);
+        var second = new ServerSocket(0, 1, loopback)) {
+      addresses.put("n1", new InetSocketAddress(loopback, first.getLocalPort()));
+      addresses.put("n2", new InetSocketAddress(loopback, second.getLocalPort()));
     }
   }
 
@@ -338,22 +338,23 @@ class PowerCutTest {
   @Test
   void the_vote_of_a_candidate_for_itself_is_on_the_disk_before_it_asks_others() throws Exception {
     var isRecording = new AtomicBoolean();
-    var asked = new CompletableFuture<Heard>();
+    var voteRequested = new CompletableFuture<Heard>();
     var voter =
         new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
           @Override
           public void requestVote(
-              RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> answer) {
+              RequestVoteRequestProto request,
+              StreamObserver<RequestVoteReplyProto> responseObserver) {
             if (!request.getPreVote()) {
-              asked.complete(hear());
+              voteRequested.complete(hear());
             }
             var reply = RequestVoteReplyProto.newBuilder();
             reply
                 .getServerReplyBuilder()
                 .setReplyId(request.getServerRequest().getReplyId())
                 .setSuccess(request.getPreVote() && isRecording.get());
-            answer.onNext(reply.build());
-            answer.onCompleted();
+            responseObserver.onNext(reply.build());
+            responseObserver.onCompleted();
           }
         };
     Server n2 = NettyServerBuilder.forAddress(addresses.get("n2")).addService(voter).build();
@@ -362,7 +363,7 @@ class PowerCutTest {
       assertVoteFileIsSyncedBefore(
           () -> {
             isRecording.set(true);
-            return asked.get(60, TimeUnit.SECONDS);
+            return voteRequested.get(60, TimeUnit.SECONDS);
           });
     } finally {
       n2.shutdownNow();
@@ -373,10 +374,10 @@ class PowerCutTest {
   private static final class Heard extends Event {}
 
   private static Heard hear() {
-    var heard = new Heard();
-    heard.begin();
-    heard.end();
-    return heard;
+    var event = new Heard();
+    event.begin();
+    event.end();
+    return event;
   }
 
   /// Watches the syncs of this process with the flight recorder.

@@ -261,10 +261,10 @@ class RaftLogTest {
 
   /// Reads each node once, because the leader can change at any time.
   private Optional<String> agreedLeader() {
-    List<String> named =
+    List<String> reportedLeaders =
         logs.values().stream().map(log -> String.valueOf(log.leader())).distinct().toList();
-    return Optional.of(named.getFirst())
-        .filter(node -> named.size() == 1 && logs.containsKey(node));
+    return Optional.of(reportedLeaders.getFirst())
+        .filter(node -> reportedLeaders.size() == 1 && logs.containsKey(node));
   }
 
   /// @return who leads, as all nodes that are up agree
@@ -275,16 +275,16 @@ class RaftLogTest {
   /// Proposes until the entry has come out, as whoever uses the log must.
   private void add(String entry) {
     byte[] bytes = entry.getBytes(StandardCharsets.UTF_8);
-    String some = logs.keySet().iterator().next();
+    String observer = logs.keySet().iterator().next();
     await(
         () -> {
-          assertThat(log(some).hasClosed()).as(this::describeNodes).isFalse();
+          assertThat(log(observer).hasClosed()).as(this::describeNodes).isFalse();
           log(leader()).propose(bytes);
           long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
-          await(() -> entries(some).contains(entry) || System.nanoTime() > end);
-          return entries(some).contains(entry);
+          await(() -> entries(observer).contains(entry) || System.nanoTime() > end);
+          return entries(observer).contains(entry);
         });
-    awaitFirstEntryOf(log(some).status().voters());
+    awaitFirstEntryOf(log(observer).status().voters());
   }
 
   /// Ratis ignores the vote of a node with an empty log, because that node may have lost its data.
@@ -299,7 +299,7 @@ class RaftLogTest {
   }
 
   private void useGrpc(boolean isUsed) {
-    links.values().forEach(one -> one.older = isUsed ? Set.copyOf(ALL) : Set.of());
+    links.values().forEach(nodeLinks -> nodeLinks.older = isUsed ? Set.copyOf(ALL) : Set.of());
   }
 
   /// Ratis does this when an election ends after the close, which no test can time from outside.
@@ -330,13 +330,13 @@ class RaftLogTest {
     restartWithLongTimeout(List.of("n1", "n2"), ALL);
     add("a");
     String leader = leader();
-    var answers = new AtomicInteger();
-    links(leader).passes = _ -> answers.incrementAndGet() > 1;
+    var responses = new AtomicInteger();
+    links(leader).passes = _ -> responses.incrementAndGet() > 1;
 
     assertThat(log(leader).append(new byte[] {'b'})).isTrue();
 
     await(() -> entries("n1").contains("b") && entries("n2").contains("b"));
-    assertThat(answers).hasValueGreaterThan(2);
+    assertThat(responses).hasValueGreaterThan(2);
   }
 
   @Test

@@ -47,11 +47,11 @@ final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
 
       @Override
       public byte[] receive(int bytesMax, Duration timeout) throws IOException {
-        byte[] answer = real.receive(bytesMax, timeout);
-        if (!passes.test(answer)) {
+        byte[] response = real.receive(bytesMax, timeout);
+        if (!passes.test(response)) {
           throw new EOFException();
         }
-        return answer;
+        return response;
       }
 
       @Override

@@ -66,12 +66,12 @@ final class MissedEntries {
     }
   }
 
-  private void giveUp(String why) {
+  private void giveUp(String reason) {
     canCount = false;
     LOG.warn(
         "The source {} cannot count entries that Redis trims before they are read: {}",
         context.name(),
-        why);
+        reason);
   }
 
   /// @param isAtEnd whether Redis had no further entries

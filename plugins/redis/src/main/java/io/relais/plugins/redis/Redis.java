@@ -75,9 +75,9 @@ public final class Redis {
   }
 
   /// Reads an answer in which names and values alternate.
-  static Map<String, Object> fields(Object answer) {
+  static Map<String, Object> fields(Object response) {
     Map<String, Object> fields = new HashMap<>();
-    List<?> all = answer instanceof List<?> list ? list : List.of();
+    List<?> all = response instanceof List<?> list ? list : List.of();
     for (int i = 0; i + 1 < all.size(); i += 2) {
       if (all.get(i) instanceof byte[] name) {
         fields.put(new String(name, UTF_8), all.get(i + 1));
@@ -103,7 +103,7 @@ public final class Redis {
   static HostAndPort onlyPrimary(Remote remote) throws IOException {
     List<HostAndPort> all =
         remote.url().addresses().stream()
-            .map(one -> new HostAndPort(one.host(), one.port()))
+            .map(server -> new HostAndPort(server.host(), server.port()))
             .toList();
     if (all.size() == 1) {
       return all.getFirst();

@@ -35,11 +35,11 @@ public record RedisDirectory(Remote remote, String key, Layout layout, HashForma
       public Finding ask(String username, String clientId, String password) throws IOException {
         List<String> fields;
         try {
-          String own = key.replace(USERNAME, username);
+          String userKey = key.replace(USERNAME, username);
           fields =
               layout == Layout.STRING
-                  ? Arrays.asList(redis.get(own), "")
-                  : redis.hmget(own, "password_hash", "salt");
+                  ? Arrays.asList(redis.get(userKey), "")
+                  : redis.hmget(userKey, "password_hash", "salt");
         } catch (JedisException e) {
           throw new IOException(e);
         }

@@ -108,11 +108,12 @@ public record RedisLog(Remote remote, String stream, int replicas) implements Lo
         if (id == null) {
           throw missing();
         }
-        long have = replicas == 0 ? 0 : writing.waitReplicas(replicas, remote.timeoutMillis() / 2);
-        if (have < replicas) {
+        long confirmed =
+            replicas == 0 ? 0 : writing.waitReplicas(replicas, remote.timeoutMillis() / 2);
+        if (confirmed < replicas) {
           throw new IOException(
               "%s: %d replicas confirmed, but cluster.log.replicas is %d. Start the replicas, or change that setting to 0 if there are none"
-                  .formatted(remote.url(), have, replicas));
+                  .formatted(remote.url(), confirmed, replicas));
         }
       } catch (JedisException e) {
         throw remote.failure(e);
@@ -121,10 +122,12 @@ public record RedisLog(Remote remote, String stream, int replicas) implements Lo
 
     @Override
     public List<Stored> read() throws IOException {
-      var how = XReadParams.xReadParams().count(RECORDS_AT_ONCE).block((int) READ_WAIT.toMillis());
+      var readParams =
+          XReadParams.xReadParams().count(RECORDS_AT_ONCE).block((int) READ_WAIT.toMillis());
       List<Stored> records = new ArrayList<>();
       try {
-        var streams = reading.xreadBinary(how, Map.of(bytes(stream), new StreamEntryID(0, last)));
+        var streams =
+            reading.xreadBinary(readParams, Map.of(bytes(stream), new StreamEntryID(0, last)));
         if (streams != null && !streams.isEmpty()) {
           for (StreamEntryBinary entry : streams.getFirst().getValue()) {
             if (entry.getID().getTime() != 0) {

@@ -42,23 +42,23 @@ final class RedisPermissions implements PermissionSource {
   }
 
   @Override
-  public Permissions fetch(TopicQuestion question) throws IOException {
-    return links.ask(redis -> fetch(redis, question), () -> true);
+  public Permissions fetch(TopicQuestion request) throws IOException {
+    return links.ask(redis -> fetch(redis, request), () -> true);
   }
 
-  private Permissions fetch(Jedis redis, TopicQuestion question) throws IOException {
+  private Permissions fetch(Jedis redis, TopicQuestion request) throws IOException {
     try {
       if (key == null) {
         return new Permissions.Each(
-            question.accesses().stream()
-                .map(access -> ofSets(redis, question.value("username"), access))
+            request.accesses().stream()
+                .map(access -> ofSets(redis, request.value("username"), access))
                 .toList());
       }
-      String own = question.fill(key);
-      Permissions.requireFew(redis.hlen(own));
+      String hashKey = request.fill(key);
+      Permissions.requireFew(redis.hlen(hashKey));
       return new Permissions.Rows(
-          redis.hgetAll(own).entrySet().stream()
-              .map(one -> row(one.getKey(), one.getValue()))
+          redis.hgetAll(hashKey).entrySet().stream()
+              .map(entry -> row(entry.getKey(), entry.getValue()))
               .sorted(Comparator.comparing(PermissionRow::allows)) // a hash has no order
               .toList());
     } catch (JedisException e) {

@@ -48,9 +48,9 @@ final class RedisSink implements Sink {
   private final Template stream;
   private @Nullable Jedis redis;
 
-  RedisSink(RedisSinkSettings to) {
-    this.to = to;
-    this.stream = new Template(to.stream());
+  RedisSink(RedisSinkSettings settings) {
+    this.to = settings;
+    this.stream = new Template(settings.stream());
   }
 
   @Override
@@ -111,17 +111,19 @@ final class RedisSink implements Sink {
             ? new XAddParams()
             : new XAddParams().maxLen(to.maxLength()).approximateTrimming();
     part.forEach(
-        one -> pipeline.xadd(stream.fill(one::value).getBytes(UTF_8), trimming, fields(one)));
-    List<Object> answers = pipeline.syncAndReturnAll();
+        record ->
+            pipeline.xadd(stream.fill(record::value).getBytes(UTF_8), trimming, fields(record)));
+    List<Object> responses = pipeline.syncAndReturnAll();
     JedisDataException failure = null;
-    for (int i = 0; i < answers.size(); i++) {
-      SinkRecord one = part.get(i);
-      if (!(answers.get(i) instanceof JedisDataException e)) {
-        receipts.onStored(one);
+    for (int i = 0; i < responses.size(); i++) {
+      SinkRecord record = part.get(i);
+      if (!(responses.get(i) instanceof JedisDataException e)) {
+        receipts.onStored(record);
       } else if (REFUSAL.matcher(String.valueOf(e.getMessage())).lookingAt()) {
         receipts.onRefused(
-            one,
-            "Redis refused an entry for %s: %s".formatted(stream.fill(one::value), e.getMessage()));
+            record,
+            "Redis refused an entry for %s: %s"
+                .formatted(stream.fill(record::value), e.getMessage()));
       } else {
         failure = e;
       }
@@ -132,13 +134,13 @@ final class RedisSink implements Sink {
   }
 
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // Jedis only iterates over it
-  private static Map<byte[], byte[]> fields(SinkRecord one) {
+  private static Map<byte[], byte[]> fields(SinkRecord record) {
     Map<byte[], byte[]> fields = new LinkedHashMap<>();
-    one.headers().stream()
+    record.headers().stream()
         .filter(header -> !header.name().equals(PAYLOAD))
         .forEach(
             header -> fields.put(header.name().getBytes(UTF_8), header.value().getBytes(UTF_8)));
-    fields.put(PAYLOAD.getBytes(UTF_8), one.body());
+    fields.put(PAYLOAD.getBytes(UTF_8), record.body());
     return fields;
   }
 

@@ -125,13 +125,13 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
 
   private void publish(Jedis redis, List<?> entries, Context context)
       throws IOException, InterruptedException {
-    List<SourceRecord> arrivals = new ArrayList<>();
+    List<SourceRecord> records = new ArrayList<>();
     byte[][] ids = new byte[entries.size()][];
     for (int i = 0; i < ids.length; i++) {
       List<?> entry = (List<?>) entries.get(i);
       ids[i] = (byte[]) entry.getFirst();
       if (entry.get(1) instanceof List<?> fields) {
-        arrivals.add(arrival(fields, context.payloadBytesMax()));
+        records.add(arrival(fields, context.payloadBytesMax()));
       } else if (entry.get(1) == BoundedConnection.Skipped.TOO_LARGE) {
         context.onRejected(
             "An entry has more than %d bytes (limits.payload-bytes)"
@@ -140,13 +140,13 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
         context.onRejected("Redis deleted an entry before Relais had acknowledged it");
       }
     }
-    context.publish(arrivals);
+    context.publish(records);
     redis.xack(stream.getBytes(UTF_8), group.getBytes(UTF_8), ids);
   }
 
   /// Without a field `payload`, the payload is all fields as JSON.
   private static SourceRecord arrival(List<?> fields, int payloadBytesMax) {
-    Map<String, String> texts = new LinkedHashMap<>();
+    Map<String, String> textFields = new LinkedHashMap<>();
     byte[] payload = null;
     for (int i = 0; i < fields.size(); i += 2) {
       String name = new String((byte[]) fields.get(i), UTF_8);
@@ -154,13 +154,13 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       if (name.equals(RedisSink.PAYLOAD)) {
         payload = value;
       } else {
-        texts.put(
+        textFields.put(
             name,
             Objects.requireNonNullElseGet(
                 SourceRecords.text(value), () -> Base64.getEncoder().encodeToString(value)));
       }
     }
-    byte[] whole = payload == null ? JsonMapper.shared().writeValueAsBytes(texts) : payload;
-    return new SourceRecord(null, texts, SourceRecords.cut(whole, payloadBytesMax));
+    byte[] whole = payload == null ? JsonMapper.shared().writeValueAsBytes(textFields) : payload;
+    return new SourceRecord(null, textFields, SourceRecords.cut(whole, payloadBytesMax));
   }
 }

@@ -52,11 +52,11 @@ public record RocksEngine() implements TableEngine {
   public void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.list(from)) {
       for (Path file : files.toList()) {
-        Path there = to.resolve(file.getFileName());
+        Path target = to.resolve(file.getFileName());
         String name = file.toString();
         boolean isImmutable = name.endsWith(".sst") || name.endsWith(BlobFiles.ENDING);
-        if (!isImmutable || !link(there, file)) {
-          Files.copy(file, there);
+        if (!isImmutable || !link(target, file)) {
+          Files.copy(file, target);
         }
       }
     }

@@ -111,7 +111,7 @@ public final class RocksTables implements Tables {
     return open(folder, cacheBytes, true);
   }
 
-  private static RocksTables open(Path folder, long cacheBytes, boolean toRead) {
+  private static RocksTables open(Path folder, long cacheBytes, boolean readOnly) {
     RocksDB.loadLibrary();
     var cache = new LRUCache(cacheBytes, CACHE_PARTS_LOG);
     var bloom = new BloomFilter(10);
@@ -122,10 +122,10 @@ public final class RocksTables implements Tables {
             .setSstFileManager(files)
             // The log would take the room of a write buffer in advance.
             .setAllowFAllocate(folder.toFile().getUsableSpace() > 4 * writeBufferBytes)
-            .setCreateIfMissing(!toRead);
+            .setCreateIfMissing(!readOnly);
     try {
       RocksDB db =
-          toRead
+          readOnly
               ? RocksDB.openReadOnly(options, folder.toString())
               : RocksDB.open(options, folder.toString());
       return new RocksTables(folder, writeBufferBytes, files, cache, bloom, options, db);
@@ -228,12 +228,12 @@ public final class RocksTables implements Tables {
     }
   }
 
-  private StoreException failure(String what, RocksDBException e) {
-    return failure(what, folder, e);
+  private StoreException failure(String operation, RocksDBException e) {
+    return failure(operation, folder, e);
   }
 
-  static StoreException failure(String what, Path folder, RocksDBException e) {
-    String message = "Cannot %s the store in %s: %s".formatted(what, folder, e.getMessage());
+  static StoreException failure(String operation, Path folder, RocksDBException e) {
+    String message = "Cannot %s the store in %s: %s".formatted(operation, folder, e.getMessage());
     // Only the text tells these apart: RocksDB also reports some I/O errors as corruption.
     if (READ_ERROR.matcher(message).find()) {
       return StoreException.readError(message, e);
@@ -241,7 +241,7 @@ public final class RocksTables implements Tables {
     boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     boolean isDamage =
         message.contains("No such file or directory")
-            ? isCorrupt || what.equals("open") || message.contains(BlobFiles.ENDING)
+            ? isCorrupt || operation.equals("open") || message.contains(BlobFiles.ENDING)
             : isCorrupt && !message.contains("IO error");
     return isDamage ? StoreException.damage(message, e) : new StoreException(message, e);
   }

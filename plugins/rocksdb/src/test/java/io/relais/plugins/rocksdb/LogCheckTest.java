@@ -70,23 +70,23 @@ class LogCheckTest {
 
   @Test
   void a_store_with_a_log_that_is_cut_has_all_whole_commits() throws IOException {
-    int most = COMMITS;
+    int maxCommits = COMMITS;
     for (int length = whole.length; length > whole.length - 2048; length -= 61) {
-      Path own = folder.resolve("cut" + length);
-      copy(own);
-      Files.write(own.resolve(log.getFileName()), Arrays.copyOf(whole, length));
+      Path truncatedStore = folder.resolve("cut" + length);
+      copy(truncatedStore);
+      Files.write(truncatedStore.resolve(log.getFileName()), Arrays.copyOf(whole, length));
 
       int found;
-      try (RocksTables tables = RocksTables.open(own, 1 << 20);
+      try (RocksTables tables = RocksTables.open(truncatedStore, 1 << 20);
           Cursor cursor = tables.cursor(new byte[0], new byte[] {1})) {
         for (found = 0; cursor.isValid(); cursor.next(), found++) {
           assertThat(new ByteReader(cursor.key()).u8()).isEqualTo(found);
         }
       }
-      assertThat(found).as("cut at %d", length).isLessThanOrEqualTo(most).isGreaterThan(300);
-      most = found;
+      assertThat(found).as("cut at %d", length).isLessThanOrEqualTo(maxCommits).isGreaterThan(300);
+      maxCommits = found;
     }
-    assertThat(most).isLessThan(COMMITS);
+    assertThat(maxCommits).isLessThan(COMMITS);
   }
 
   private void copy(Path to) throws IOException {
@@ -117,20 +117,20 @@ class LogCheckTest {
 
   @Test
   void an_older_log_that_is_torn_is_cut_too_and_nothing_follows_on_it() throws IOException {
-    Path own = folder.resolve("copy");
+    Path store = folder.resolve("copy");
     Path newer = log.resolveSibling("999999.log");
     int torn = whole.length - 3;
-    for (byte[] behind : List.of(new byte[0], new byte[500])) {
+    for (byte[] newerContent : List.of(new byte[0], new byte[500])) {
       Files.write(log, Arrays.copyOf(whole, torn));
-      Files.write(newer, behind);
+      Files.write(newer, newerContent);
 
-      assertThat(LogCheck.checkAndCut(own)).isEmpty();
+      assertThat(LogCheck.checkAndCut(store)).isEmpty();
 
       assertThat(Files.size(log)).isLessThan(torn).isGreaterThan(torn - 500);
       assertThat(Files.size(newer)).isZero();
-      assertThat(LogCheck.check(own)).isEmpty();
+      assertThat(LogCheck.check(store)).isEmpty();
     }
-    try (RocksTables tables = RocksTables.open(own, 1 << 20)) {
+    try (RocksTables tables = RocksTables.open(store, 1 << 20)) {
       assertThat(tables.get(new ByteWriter(8).u8(COMMITS - 2).copy())).isNotNull();
       assertThat(tables.get(new ByteWriter(8).u8(COMMITS - 1).copy())).isNull();
     }

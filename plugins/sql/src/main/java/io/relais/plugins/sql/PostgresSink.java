@@ -80,10 +80,10 @@ public final class PostgresSink implements Sink {
   /// Invalid data, a constraint, the check of a view, a limit, a trigger, or row-level security.
   /// The last has the same code as a missing privilege.
   private static boolean concernsRow(SQLException e) {
-    ServerErrorMessage said =
+    ServerErrorMessage serverError =
         e instanceof PSQLException known ? known.getServerErrorMessage() : null;
     return String.valueOf(e.getSQLState()).matches("(22|23|27|44|54|P0)...")
-        || (said != null && "ExecWithCheckOptions".equals(said.getRoutine()));
+        || (serverError != null && "ExecWithCheckOptions".equals(serverError.getRoutine()));
   }
 
   public String check() throws IOException, InterruptedException {

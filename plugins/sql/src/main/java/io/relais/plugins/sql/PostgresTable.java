@@ -117,9 +117,9 @@ final class PostgresTable {
               };
           columns.put(result.getString(1), system ? Kind.OTHER : kind);
           width += system ? 0 : 1;
-          Long most = INTEGER_MAX.get(result.getString(4));
-          if (most != null) {
-            integers.put(result.getString(1), most);
+          Long maxValue = INTEGER_MAX.get(result.getString(4));
+          if (maxValue != null) {
+            integers.put(result.getString(1), maxValue);
           }
           if (YIELDS.equals(result.getString(5))) {
             yielding.add(result.getString(1));
@@ -194,12 +194,12 @@ final class PostgresTable {
           continue;
         }
         String column = identifier(field.name());
-        String aside = identifier(field.name() + "_text");
-        if (yielding.contains(column) && !columns.containsKey(aside)) {
-          execute("ALTER TABLE " + table + " RENAME " + quote(column) + " TO " + quote(aside));
-          execute("COMMENT ON COLUMN " + table + "." + quote(aside) + " IS NULL");
+        String textColumn = identifier(field.name() + "_text");
+        if (yielding.contains(column) && !columns.containsKey(textColumn)) {
+          execute("ALTER TABLE " + table + " RENAME " + quote(column) + " TO " + quote(textColumn));
+          execute("COMMENT ON COLUMN " + table + "." + quote(textColumn) + " IS NULL");
           columns.remove(column);
-          columns.put(aside, Kind.TEXT);
+          columns.put(textColumn, Kind.TEXT);
         }
       }
     }
@@ -280,12 +280,12 @@ final class PostgresTable {
   ///
   /// @return null if the column cannot hold the value
   private @Nullable Object fitted(String column, Object value) {
-    Long most = integers.get(column);
-    if (most == null || !(value instanceof Number number)) {
+    Long maxValue = integers.get(column);
+    if (maxValue == null || !(value instanceof Number number)) {
       return value;
     }
     long whole = number.longValue();
-    return (double) whole == number.doubleValue() && whole <= most && whole >= -most - 1
+    return (double) whole == number.doubleValue() && whole <= maxValue && whole >= -maxValue - 1
         ? whole
         : null;
   }

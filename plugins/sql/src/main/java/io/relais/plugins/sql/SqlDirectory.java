@@ -114,8 +114,8 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
       }
       return Stream.of(names)
           .filter(Objects::nonNull)
-          .map(one -> one.toString().strip())
-          .filter(one -> !one.isEmpty())
+          .map(group -> group.toString().strip())
+          .filter(group -> !group.isEmpty())
           .toList();
     }
 

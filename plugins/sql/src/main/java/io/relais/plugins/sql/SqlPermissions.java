@@ -51,7 +51,7 @@ final class SqlPermissions implements PermissionSource {
         NUMBERED
             .matcher(text)
             .results()
-            .map(one -> one.group(1).equals("1") ? "username" : ACCESS)
+            .map(match -> match.group(1).equals("1") ? "username" : ACCESS)
             .toList();
     if (!numbered.isEmpty()) {
       return new SqlQuery(NUMBERED.matcher(text).replaceAll("?"), numbered);
@@ -70,39 +70,39 @@ final class SqlPermissions implements PermissionSource {
   }
 
   @Override
-  public Permissions fetch(TopicQuestion question) throws IOException {
+  public Permissions fetch(TopicQuestion request) throws IOException {
     if (!isOfGoAuth) {
-      return rows(question, 0);
+      return rows(request, 0);
     }
     List<Permissions.Rows> parts = new ArrayList<>();
-    for (int access : question.accesses()) {
-      parts.add(rows(question, access));
+    for (int access : request.accesses()) {
+      parts.add(rows(request, access));
     }
     return new Permissions.Each(parts);
   }
 
-  private Permissions.Rows rows(TopicQuestion question, int access) throws IOException {
+  private Permissions.Rows rows(TopicQuestion request, int access) throws IOException {
     try {
-      return links.ask(connection -> rows(connection, question, access), () -> true);
+      return links.ask(connection -> rows(connection, request, access), () -> true);
     } catch (IOException e) {
       throw server.remote().failure(e);
     }
   }
 
-  private Permissions.Rows rows(Connection connection, TopicQuestion question, int access)
+  private Permissions.Rows rows(Connection connection, TopicQuestion request, int access)
       throws IOException {
     try (PreparedStatement statement = connection.prepareStatement(query.sql())) {
       statement.setMaxRows(Permissions.ROWS_MAX + 1);
       statement.setQueryTimeout(server.timeoutSeconds());
-      int place = 1;
+      int parameterIndex = 1;
       for (String name : query.parameters()) {
         if (name.equals(ACCESS)) {
-          statement.setInt(place++, access);
+          statement.setInt(parameterIndex++, access);
         } else if (server.remote().url().scheme().equals(SqlDirectory.POSTGRESQL)) {
           // Without a type, so that it fits a column of numbers, UUIDs or addresses too.
-          statement.setObject(place++, question.value(name), Types.OTHER);
+          statement.setObject(parameterIndex++, request.value(name), Types.OTHER);
         } else {
-          statement.setString(place++, question.value(name));
+          statement.setString(parameterIndex++, request.value(name));
         }
       }
       try (ResultSet rows = statement.executeQuery()) {

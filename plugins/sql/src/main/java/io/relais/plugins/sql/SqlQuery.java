@@ -14,7 +14,8 @@ public record SqlQuery(String sql, List<String> parameters) {
 
   /// @throws IllegalArgumentException with what is wrong
   public static SqlQuery parse(String text) {
-    List<String> parameters = PLACEHOLDER.matcher(text).results().map(one -> one.group(2)).toList();
+    List<String> parameters =
+        PLACEHOLDER.matcher(text).results().map(match -> match.group(2)).toList();
     String sql = PLACEHOLDER.matcher(text).replaceAll("?");
     if (sql.contains("${")) {
       throw new IllegalArgumentException(

@@ -26,9 +26,9 @@ class SqlPermissionsTest {
     "a = ?, needs a placeholder",
     "a = 1, needs a placeholder"
   })
-  void a_query_with_wrong_placeholders_is_refused(String text, String why) {
+  void a_query_with_wrong_placeholders_is_refused(String text, String reason) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SqlPermissions.parse(text))
-        .withMessageContaining(why);
+        .withMessageContaining(reason);
   }
 }

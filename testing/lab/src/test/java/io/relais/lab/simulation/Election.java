@@ -106,13 +106,13 @@ final class Election {
     return last == null ? 0 : last.term;
   }
 
-  Set<String> silent(String asking, Duration since) {
+  Set<String> silent(String requester, Duration since) {
     Set<String> silent = new TreeSet<>();
-    if (asking.equals(leader())) {
+    if (requester.equals(leader())) {
       for (String member : cluster.log.members()) {
         Contact last = contacts.get(member);
-        long heardMillis = Math.max(electedMillis, last == null ? 0 : last.millis);
-        if (cluster.scheduler.millis() - heardMillis >= since.toMillis()) {
+        long lastContactMillis = Math.max(electedMillis, last == null ? 0 : last.millis);
+        if (cluster.scheduler.millis() - lastContactMillis >= since.toMillis()) {
           silent.add(member);
         }
       }

@@ -273,18 +273,18 @@ final class Faults {
 
   /// An operator asks any node once. Another fault can prevent the change, or delay it.
   private Runnable operate(Operation operation) {
-    SimulatedNode asked = cluster.anyNode();
-    if (asked.isServing()) {
-      asked.after(0, () -> request(asked, operation));
+    SimulatedNode target = cluster.anyNode();
+    if (target.isServing()) {
+      target.after(0, () -> request(target, operation));
     }
     return Faults::nothing;
   }
 
-  private void request(SimulatedNode asked, Operation operation) {
+  private void request(SimulatedNode target, Operation operation) {
     try {
-      operation.run(asked.applier.control());
+      operation.run(target.applier.control());
     } catch (ClusterControl.Refused e) {
-      cluster.history.note(asked.name, "refuses: " + e.getMessage());
+      cluster.history.note(target.name, "refuses: " + e.getMessage());
     }
   }
 }

@@ -18,14 +18,14 @@ final class Recorder {
     this.scheduler = scheduler;
   }
 
-  void record(String who, Kind kind, int number, String text) {
-    var event = new Event(scheduler.millis(), who, kind, number, text);
+  void record(String actor, Kind kind, int number, String text) {
+    var event = new Event(scheduler.millis(), actor, kind, number, text);
     events.add(event);
     checker.accept(event);
   }
 
-  void note(String who, String text) {
-    record(who, Kind.NOTE, 0, text);
+  void note(String actor, String text) {
+    record(actor, Kind.NOTE, 0, text);
   }
 
   /// In the format of the lab's `history.txt`.

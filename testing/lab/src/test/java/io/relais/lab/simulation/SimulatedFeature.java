@@ -47,8 +47,8 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
 
   /// Records a violation.
   ///
-  /// @param what completes the sentence "NAME got ..."
-  void reportWrong(String what) {
-    cluster.history.record(name, Kind.GARBLED, 0, what);
+  /// @param description completes the sentence "NAME got ..."
+  void reportWrong(String description) {
+    cluster.history.record(name, Kind.GARBLED, 0, description);
   }
 }

@@ -228,8 +228,8 @@ final class SimulatedLog {
 
     private void readUpTo(int end) {
       isReading = false;
-      String keeper = keeper();
-      if (keeper == null || !isOpen() || !receivesFrom(keeper)) {
+      String logHost = keeper();
+      if (logHost == null || !isOpen() || !receivesFrom(logHost)) {
         return;
       }
       node.disk.logEnd = Math.max(node.disk.logEnd, end - 1);
@@ -253,11 +253,11 @@ final class SimulatedLog {
       return unapplied.size() < UNAPPLIED_MAX;
     }
 
-    private boolean receivesFrom(String keeper) {
+    private boolean receivesFrom(String logHost) {
       if (type == Type.EXTERNAL) {
-        return cluster.links.carries(keeper, node.name);
+        return cluster.links.carries(logHost, node.name);
       }
-      SimulatedNode leader = cluster.node(keeper);
+      SimulatedNode leader = cluster.node(logHost);
       if (!election.follows(node, leader)) {
         return false;
       }
@@ -265,7 +265,7 @@ final class SimulatedLog {
         return true;
       }
       try {
-        replica.fetchCheckpoint(keeper);
+        replica.fetchCheckpoint(logHost);
       } catch (IOException e) {
         cluster.history.note(node.name, "cannot fetch a checkpoint: " + e);
       } catch (Exception e) {

@@ -92,26 +92,26 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
   public Presence at(InetSocketAddress address) throws IOException {
     SimulatedNode other = connect(address);
     reached.put(other.name, other);
-    Presence said = other.peers().duties.presence();
+    Presence reported = other.peers().duties.presence();
     if (cluster.scheduler.onceIn(20)) { // not always, because that is slow
-      said = PresenceOnWire.received(said);
+      reported = PresenceOnWire.received(reported);
     }
     return new Presence(
-        said.node(),
-        said.standing(),
-        said.cluster(),
-        said.hasLeader(),
-        said.isDiskFull(),
-        said.roster(),
-        said.isServing(),
-        said.clientAddress(),
+        reported.node(),
+        reported.standing(),
+        reported.cluster(),
+        reported.hasLeader(),
+        reported.isDiskFull(),
+        reported.roster(),
+        reported.isServing(),
+        reported.clientAddress(),
         other.clock.millis() - node.clock.millis(),
-        said.logType(),
-        said.newestFormat(),
-        said.applied(),
-        said.requests(),
-        said.limits(),
-        said.health());
+        reported.logType(),
+        reported.newestFormat(),
+        reported.applied(),
+        reported.requests(),
+        reported.limits(),
+        reported.health());
   }
 
   @Override
@@ -120,9 +120,9 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
   }
 
   @Override
-  public String claimAddress(Presence other, InetSocketAddress own) throws IOException {
+  public String claimAddress(Presence other, InetSocketAddress ownAddress) throws IOException {
     long process = duties.presence().health().process();
-    return connect(other.node()).peers().checks.onAddressClaim(node.name, own, process);
+    return connect(other.node()).peers().checks.onAddressClaim(node.name, ownAddress, process);
   }
 
   @Override

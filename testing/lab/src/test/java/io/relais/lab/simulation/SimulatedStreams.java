@@ -86,14 +86,14 @@ final class SimulatedStreams {
 
   private void want(SimulatedNode node) {
     List<String> both = List.of(SimulatedRepublisher.KEY, StreamFollower.KEY);
-    List<Command.WantedStream> wanted =
+    List<Command.WantedStream> requestedStreams =
         List.of(
             new Command.WantedStream(SOURCE, ++streamIds, "lab/#", both),
             new Command.WantedStream(
                 COPIES, ++streamIds, SimulatedRepublisher.TOPIC, List.of(StreamFollower.KEY)));
     node.lane()
         .submit(
-            new Command.WantStreams(node.name, wanted),
+            new Command.WantStreams(node.name, requestedStreams),
             outcome -> {
               if (!isCreated && outcome.equals(Outcome.DONE)) {
                 isCreated = true;

@@ -56,14 +56,15 @@ final class SimulatedSubscriber {
             100,
             Long.MAX_VALUE,
             page -> {
-              List<Command.Assignment> wanted =
+              List<Command.Assignment> assignments =
                   page.stream()
                       .map(entry -> new Command.Assignment(entry.sequence(), client.name(), 0))
                       .toList();
-              if (!wanted.isEmpty()) {
+              if (!assignments.isEmpty()) {
                 node.lane()
                     .submit(
-                        new Command.AssignShared(filter, node.connections.sharedQueue(), wanted),
+                        new Command.AssignShared(
+                            filter, node.connections.sharedQueue(), assignments),
                         _ -> {});
               }
             });

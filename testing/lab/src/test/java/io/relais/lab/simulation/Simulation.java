@@ -190,12 +190,12 @@ final class Simulation {
     cluster.scheduler.runFor(RESTORE_MILLIS);
   }
 
-  private void expectLogTime(String what, long originMillis) {
+  private void expectLogTime(String expectation, long originMillis) {
     long expected = originMillis + cluster.scheduler.millis();
     for (SimulatedNode node : cluster.members()) {
       long error = node.applier.store().logTimeMillis() - expected;
       expect(
-          "%s (%s is off by %d ms)".formatted(what, node.name, error),
+          "%s (%s is off by %d ms)".formatted(expectation, node.name, error),
           () -> Math.abs(error) < 2_000);
     }
   }
@@ -223,17 +223,17 @@ final class Simulation {
     return records.stream().filter(record -> !common.contains(record)).toList();
   }
 
-  private void require(String what, BooleanSupplier condition) {
+  private void require(String expectation, BooleanSupplier condition) {
     runUntil(condition);
-    expect(what, condition);
+    expect(expectation, condition);
   }
 
-  private void expect(String what, BooleanSupplier condition) {
+  private void expect(String expectation, BooleanSupplier condition) {
     if (!condition.getAsBoolean()) {
       cluster.members().stream()
           .filter(node -> !node.applier.hasJoined())
           .forEach(node -> history.note(node.name, "waits: " + node.applier.waitsFor()));
-      history.record(NAME, Kind.STUCK, 0, "expected that " + what);
+      history.record(NAME, Kind.STUCK, 0, "expected that " + expectation);
     }
   }
 

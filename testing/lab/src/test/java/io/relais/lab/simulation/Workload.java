@@ -100,10 +100,10 @@ final class Workload {
         "the streams are read", streams::checkOnAnyNode, () -> streams.isCheckedUpTo(doneMillis));
   }
 
-  private void require(String what, Runnable attempt, BooleanSupplier isDone) {
+  private void require(String expectation, Runnable attempt, BooleanSupplier isDone) {
     for (int waited = 0; !isDone.getAsBoolean(); waited += POLL_MILLIS) {
       if (waited >= WAIT_MILLIS_MAX) {
-        cluster.history.record("workload", Kind.STUCK, 0, "expected that " + what);
+        cluster.history.record("workload", Kind.STUCK, 0, "expected that " + expectation);
         return;
       }
       attempt.run();
@@ -120,7 +120,7 @@ final class Workload {
   /// Reads as a node without leases does: it catches up first.
   private void read(SimulatedClient client, SimulatedConnection connection, String topic) {
     client.record(Kind.READING, 0, topic);
-    Consumer<List<Message>> answer =
+    Consumer<List<Message>> onResponse =
         found -> {
           if (found.isEmpty()) {
             client.record(Kind.MISSED, 0, topic);
@@ -134,7 +134,10 @@ final class Workload {
           Lane lane = connection.node.lane();
           lane.catchUp();
           lane.readRetained(
-              topic, null, 1, page -> connection.toClient(() -> answer.accept(page.messages())));
+              topic,
+              null,
+              1,
+              page -> connection.toClient(() -> onResponse.accept(page.messages())));
         });
   }
 

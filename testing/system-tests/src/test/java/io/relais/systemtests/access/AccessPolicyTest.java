@@ -45,8 +45,8 @@ class AccessPolicyTest {
     return prefix + "/" + clients.topic();
   }
 
-  private static void awaitQuestion(String about) {
-    assertThat(POLICY.asked(about)).succeedsWithin(Duration.ofSeconds(5));
+  private static void awaitQuestion(String subject) {
+    assertThat(POLICY.asked(subject)).succeedsWithin(Duration.ofSeconds(5));
   }
 
   // Connecting
@@ -56,7 +56,7 @@ class AccessPolicyTest {
   void a_client_that_may_not_connect_is_refused(ProtocolVersion version) {
     MqttSocket socket = clients.open(version);
 
-    socket.sendConnect(DENIED + clients.id(), how -> how);
+    socket.sendConnect(DENIED + clients.id(), options -> options);
 
     assertThat(socket.expectRefused(NOT_AUTHORIZED)).isEqualTo(NOT_AUTHORIZED);
   }
@@ -65,7 +65,7 @@ class AccessPolicyTest {
   void a_client_may_connect_once_the_late_answer_is_there(ProtocolVersion version) {
     String id = LATER + clients.id();
     MqttSocket socket = clients.open(version);
-    socket.sendConnect(id, how -> how).sendPing();
+    socket.sendConnect(id, options -> options).sendPing();
     awaitQuestion(id);
 
     POLICY.answer(id, Verdict.ALLOW);
@@ -78,7 +78,7 @@ class AccessPolicyTest {
   void a_late_no_to_a_connect_is_a_refusal(ProtocolVersion version) {
     String id = LATER + clients.id();
     MqttSocket socket = clients.open(version);
-    socket.sendConnect(id, how -> how);
+    socket.sendConnect(id, options -> options);
     awaitQuestion(id);
 
     POLICY.answer(id, Verdict.DENY);
@@ -91,11 +91,11 @@ class AccessPolicyTest {
     String id = clients.id();
     String topic = clients.topic();
     MqttSocket owner = clients.open(version);
-    owner.connect(id, how -> how.username("alice").password(ChallengeSource.PASSWORD));
+    owner.connect(id, options -> options.username("alice").password(ChallengeSource.PASSWORD));
     owner.subscribe(topic, 1);
 
     MqttSocket thief = clients.open(version);
-    thief.sendConnect(id, how -> how.username("alice").password("wrong"));
+    thief.sendConnect(id, options -> options.username("alice").password("wrong"));
 
     thief.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED);
     owner.publish(topic, "still here", 1);
@@ -107,11 +107,12 @@ class AccessPolicyTest {
   void a_refusal_tells_nothing_of_the_session(ProtocolVersion version) {
     String id = clients.id();
     MqttSocket owner = clients.open(version);
-    owner.connect(id, how -> how.persistent().username("alice").password(ChallengeSource.PASSWORD));
+    owner.connect(
+        id, options -> options.persistent().username("alice").password(ChallengeSource.PASSWORD));
     owner.disconnect();
 
     MqttSocket thief = clients.open(version);
-    thief.sendConnect(id, how -> how.persistent().username("alice").password("wrong"));
+    thief.sendConnect(id, options -> options.persistent().username("alice").password("wrong"));
 
     Packet.Connack connack = thief.expect(Packet.Connack.class);
     assertThat(connack.sessionPresent()).isFalse();
@@ -123,7 +124,7 @@ class AccessPolicyTest {
   void credentials_that_no_source_knows_are_refused(ProtocolVersion version) {
     MqttSocket socket = clients.open(version);
 
-    socket.sendConnect(clients.id(), how -> how.username("mallory").password("any"));
+    socket.sendConnect(clients.id(), options -> options.username("mallory").password("any"));
 
     assertThat(socket.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED)).isNotNull();
   }
@@ -132,10 +133,12 @@ class AccessPolicyTest {
   void the_policy_knows_the_name_that_was_authenticated(ProtocolVersion version) {
     String topic = topic(BOBS);
     MqttSocket bob =
-        clients.connected(version, how -> how.username("bob").password(ChallengeSource.PASSWORD));
+        clients.connected(
+            version, options -> options.username("bob").password(ChallengeSource.PASSWORD));
     bob.subscribe(topic, 1);
     MqttSocket alice =
-        clients.connected(version, how -> how.username("alice").password(ChallengeSource.PASSWORD));
+        clients.connected(
+            version, options -> options.username("alice").password(ChallengeSource.PASSWORD));
 
     alice.sendPublish(topic, "from alice", 0, 0);
     alice.expectSilence();
@@ -219,13 +222,13 @@ class AccessPolicyTest {
         clients.connected(version).subscribe("+/" + below(denied), 1).subscribe(allowed, 1);
     String id = clients.id();
     MqttSocket dying = clients.open(version);
-    dying.sendConnect(id, how -> how.will(denied, "no", 1, true));
+    dying.sendConnect(id, options -> options.will(denied, "no", 1, true));
     // A server may refuse the CONNECT instead of dropping the will.
     if (dying.expect(Packet.Connack.class).reason() == SUCCESS) {
       dying.cut();
     }
     MqttSocket next = clients.open(version);
-    next.connect(id, how -> how.will(allowed, "yes", 1, false));
+    next.connect(id, options -> options.will(allowed, "yes", 1, false));
 
     next.cut();
 
@@ -271,7 +274,7 @@ class AccessPolicyTest {
     awaitQuestion(late);
     long before = relais.count(Counter.SESSIONS_TAKEN_OVER);
     MqttSocket second = clients.open(MQTT_5);
-    second.sendConnect(id, how -> how);
+    second.sendConnect(id, options -> options);
     second.expectNothingFor(Duration.ofMillis(300)); // it waits for the old connection
 
     POLICY.answer(late, Verdict.ALLOW);
@@ -352,7 +355,8 @@ class AccessPolicyTest {
     String gone = clients.topic();
     MqttSocket subscriber =
         clients.connected(version).subscribe("+/" + below(late), 1).subscribe(gone, 1);
-    MqttSocket publisher = clients.connected(version, how -> how.will(gone, "gone", 1, false));
+    MqttSocket publisher =
+        clients.connected(version, options -> options.will(gone, "gone", 1, false));
     publisher.sendPublish(late, "too late", 1, 1);
     awaitQuestion(late);
     publisher.cut();
@@ -443,12 +447,12 @@ class AccessPolicyTest {
     String seen = "seen/" + below(unseen);
     String id = clients.id();
     MqttSocket before = clients.open(version);
-    before.connect(id, how -> how.persistent());
+    before.connect(id, options -> options.persistent());
     before.subscribe("+/" + below(unseen), 1).disconnect();
     clients.connected(version).publish(unseen, "no", 1).publish(seen, "yes", 1);
 
     MqttSocket back = clients.open(version);
-    back.connect(id, how -> how.persistent());
+    back.connect(id, options -> options.persistent());
 
     assertThat(text(back.receive())).isEqualTo("yes");
     back.expectNothingFrom(clients.connected(version));

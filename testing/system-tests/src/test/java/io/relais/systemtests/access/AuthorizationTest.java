@@ -142,7 +142,8 @@ class AuthorizationTest {
   void a_will_that_its_client_may_not_publish_is_left_out(ProtocolVersion version) {
     String topic = "of/" + clients.id() + "/will";
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
-    MqttSocket mortal = clients.connected(version, how -> how.will(topic, "gone", 1, false));
+    MqttSocket mortal =
+        clients.connected(version, options -> options.will(topic, "gone", 1, false));
 
     mortal.cut();
 

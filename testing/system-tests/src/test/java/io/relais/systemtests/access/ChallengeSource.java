@@ -37,16 +37,16 @@ final class ChallengeSource implements AuthenticationSource {
 
   @Override
   public void authenticate(
-      Client client, @Nullable String username, byte @Nullable [] password, Reply answer) {
-    Answer said;
+      Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
+    Answer result;
     if (username == null || !USERS.contains(username)) {
-      said = Answer.ABSTAIN;
+      result = Answer.ABSTAIN;
     } else if (Arrays.equals(password, PASSWORD.getBytes(UTF_8))) {
-      said = new Answer.Accept(username);
+      result = new Answer.Accept(username);
     } else {
-      said = new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, "another password");
+      result = new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, "another password");
     }
-    Thread.startVirtualThread(() -> answer.accept(said));
+    Thread.startVirtualThread(() -> reply.accept(result));
   }
 
   @Override
@@ -70,9 +70,9 @@ final class ChallengeSource implements AuthenticationSource {
         return new Step.Refuse(ReasonCode.NOT_AUTHORIZED, "no such user");
       }
       username = named;
-      byte[] made = ("challenge " + challenges.incrementAndGet()).getBytes(UTF_8);
-      challenge = made;
-      return new Step.Continue(made);
+      byte[] newChallenge = ("challenge " + challenges.incrementAndGet()).getBytes(UTF_8);
+      challenge = newChallenge;
+      return new Step.Continue(newChallenge);
     }
 
     private Step second(byte @Nullable [] data, byte[] challenged) {

@@ -65,10 +65,10 @@ class ChangingRulesTest {
   }
 
   /// Changes the rules while the broker waits for a verdict, and then allows the request.
-  private void changeBeforeAnswering(String about) {
-    assertThat(policy.asked(about)).succeedsWithin(Duration.ofSeconds(10));
+  private void changeBeforeAnswering(String subject) {
+    assertThat(policy.asked(subject)).succeedsWithin(Duration.ofSeconds(10));
     change(STRICT);
-    policy.answer(about, Verdict.ALLOW);
+    policy.answer(subject, Verdict.ALLOW);
   }
 
   @ParameterizedTest
@@ -76,7 +76,8 @@ class ChangingRulesTest {
   void a_subscription_that_was_allowed_before_gets_nothing_that_is_denied_now(boolean persistent) {
     String secret = "secret/" + clients.topic();
     String late = LATER + "/" + clients.topic();
-    MqttSocket subscriber = clients.connected(MQTT_5, how -> persistent ? how.persistent() : how);
+    MqttSocket subscriber =
+        clients.connected(MQTT_5, options -> persistent ? options.persistent() : options);
 
     subscriber.send(
         new Packet.Subscribe(
@@ -121,8 +122,8 @@ class ChangingRulesTest {
     String secret = "secret/" + clients.topic();
     String open = "open/" + clients.topic();
     keeper.subscribe(secret, 1).subscribe(open, 1);
-    MqttSocket first = clients.connected(MQTT_5, how -> how.will(secret, "no", 1, false));
-    MqttSocket second = clients.connected(MQTT_5, how -> how.will(open, "yes", 1, false));
+    MqttSocket first = clients.connected(MQTT_5, options -> options.will(secret, "no", 1, false));
+    MqttSocket second = clients.connected(MQTT_5, options -> options.will(open, "yes", 1, false));
 
     change(STRICT);
     first.sendTogether(new Packet.Disconnect(ReasonCode.DISCONNECT_WITH_WILL, Properties.NONE));
@@ -137,7 +138,7 @@ class ChangingRulesTest {
   void what_waits_for_a_client_is_held_back_if_it_is_denied_now() {
     String secret = "secret/" + clients.topic();
     MqttSocket subscriber =
-        clients.connected(MQTT_5, how -> how.property(Property.RECEIVE_MAXIMUM, 1));
+        clients.connected(MQTT_5, options -> options.property(Property.RECEIVE_MAXIMUM, 1));
     subscriber.subscribe(secret, 1);
     keeper.sendTogether(publishing(secret, "first", 1, 1), publishing(secret, "second", 1, 2));
     keeper.expect(Packet.Puback.class);

@@ -57,13 +57,13 @@ class ClientIdsTest {
     relais.administration().access().setPolicy(OWN);
   }
 
-  private static Connecting as(String username, Connecting how) {
-    return how.username(username).password(ChallengeSource.PASSWORD);
+  private static Connecting as(String username, Connecting options) {
+    return options.username(username).password(ChallengeSource.PASSWORD);
   }
 
   private MqttSocket connected(String id, String username) {
     MqttSocket socket = clients.open(MQTT_5);
-    socket.connect(id, how -> as(username, how));
+    socket.connect(id, options -> as(username, options));
     return socket;
   }
 
@@ -71,12 +71,12 @@ class ClientIdsTest {
   void a_device_cannot_take_the_session_of_another_one(ProtocolVersion version) {
     String topic = clients.topic();
     MqttSocket alice = clients.open(version);
-    alice.connect("alice", how -> as("alice", how).persistent());
+    alice.connect("alice", options -> as("alice", options).persistent());
     alice.subscribe(topic, 1);
     long denied = relais.count(Counter.DENIED_CONNECTS);
 
     MqttSocket bob = clients.open(version);
-    bob.sendConnect("alice", how -> as("bob", how).persistent());
+    bob.sendConnect("alice", options -> as("bob", options).persistent());
     MqttSocket nobody = clients.open(version);
     nobody.sendConnect("alice", Connecting::persistent);
 
@@ -87,11 +87,14 @@ class ClientIdsTest {
     assertThat(text(alice.receive())).isEqualTo("still here");
     // Nor one that is left behind.
     alice.disconnect();
-    clients.open(version).sendConnect("alice", how -> as("bob", how)).expectRefused(NOT_AUTHORIZED);
+    clients
+        .open(version)
+        .sendConnect("alice", options -> as("bob", options))
+        .expectRefused(NOT_AUTHORIZED);
     assertThat(
             clients
                 .open(version)
-                .connect("alice", how -> as("alice", how).persistent().resuming())
+                .connect("alice", options -> as("alice", options).persistent().resuming())
                 .sessionPresent())
         .isEqualTo(version != ProtocolVersion.MQTT_3_1);
   }
@@ -108,7 +111,7 @@ class ClientIdsTest {
 
   private ReasonCode connect(String id, @Nullable String username) {
     MqttSocket socket = clients.open(MQTT_5);
-    socket.sendConnect(id, how -> username == null ? how : as(username, how));
+    socket.sendConnect(id, options -> username == null ? options : as(username, options));
     return socket.expect(Packet.Connack.class).reason();
   }
 
@@ -137,8 +140,9 @@ class ClientIdsTest {
     assertThat(socket.expect(Packet.Disconnect.class).reason()).isEqualTo(NOT_AUTHORIZED);
   }
 
-  private static Connecting named(String username, Connecting how) {
-    return how.property(Property.AUTHENTICATION_METHOD, ChallengeSource.METHOD)
+  private static Connecting named(String username, Connecting options) {
+    return options
+        .property(Property.AUTHENTICATION_METHOD, ChallengeSource.METHOD)
         .property(Property.AUTHENTICATION_DATA, username.getBytes(UTF_8));
   }
 

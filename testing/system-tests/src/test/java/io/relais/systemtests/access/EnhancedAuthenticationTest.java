@@ -35,8 +35,9 @@ class EnhancedAuthenticationTest {
 
   private final Clients clients = relais.clients();
 
-  private static Connecting as(String username, Connecting how) {
-    return how.property(Property.AUTHENTICATION_METHOD, METHOD)
+  private static Connecting as(String username, Connecting options) {
+    return options
+        .property(Property.AUTHENTICATION_METHOD, METHOD)
         .property(Property.AUTHENTICATION_DATA, username.getBytes(UTF_8));
   }
 
@@ -62,13 +63,13 @@ class EnhancedAuthenticationTest {
   /// A connection on which the server has asked for the second step.
   private MqttSocket challenged() {
     MqttSocket socket = clients.open(MQTT_5);
-    socket.sendConnect(clients.id(), how -> as("alice", how));
+    socket.sendConnect(clients.id(), options -> as("alice", options));
     return socket;
   }
 
-  private MqttSocket authenticated(String id, Connecting how) {
+  private MqttSocket authenticated(String id, Connecting options) {
     MqttSocket socket = clients.open(MQTT_5);
-    socket.send(as("alice", how.id(id)).packet());
+    socket.send(as("alice", options.id(id)).packet());
     socket.send(answer(socket.expect(Packet.Auth.class)));
     assertThat(socket.expect(Packet.Connack.class).reason()).isEqualTo(SUCCESS);
     return socket;
@@ -103,8 +104,9 @@ class EnhancedAuthenticationTest {
     MqttSocket stranger = clients.open(MQTT_5);
     MqttSocket silent = clients.open(MQTT_5);
 
-    stranger.sendConnect(clients.id(), how -> as("mallory", how));
-    silent.sendConnect(clients.id(), how -> how.property(Property.AUTHENTICATION_METHOD, METHOD));
+    stranger.sendConnect(clients.id(), options -> as("mallory", options));
+    silent.sendConnect(
+        clients.id(), options -> options.property(Property.AUTHENTICATION_METHOD, METHOD));
 
     stranger.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED);
     silent.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED);
@@ -117,7 +119,7 @@ class EnhancedAuthenticationTest {
     authenticated(id, new Connecting(MQTT_5, id).persistent()).disconnect();
 
     MqttSocket thief = clients.open(MQTT_5);
-    thief.sendConnect(id, how -> as("alice", how.persistent()));
+    thief.sendConnect(id, options -> as("alice", options.persistent()));
     thief.expect(Packet.Auth.class);
     thief.send(auth(CONTINUE_AUTHENTICATION, METHOD, "guessed".getBytes(UTF_8)));
 
@@ -143,7 +145,7 @@ class EnhancedAuthenticationTest {
     MqttSocket owner = authenticated(id, new Connecting(MQTT_5, id));
 
     MqttSocket thief = clients.open(MQTT_5);
-    thief.sendConnect(id, how -> as("alice", how));
+    thief.sendConnect(id, options -> as("alice", options));
     thief.expect(Packet.Auth.class);
 
     owner.expectSilence();
@@ -190,7 +192,8 @@ class EnhancedAuthenticationTest {
   @Conforms("MQTT-4.12.0-7")
   void who_connected_by_a_password_cannot_send_auth() {
     MqttSocket socket =
-        clients.connected(MQTT_5, how -> how.username("alice").password(ChallengeSource.PASSWORD));
+        clients.connected(
+            MQTT_5, options -> options.username("alice").password(ChallengeSource.PASSWORD));
 
     socket.send(auth(REAUTHENTICATE, METHOD, "alice".getBytes(UTF_8)));
 
@@ -204,7 +207,7 @@ class EnhancedAuthenticationTest {
 
     Packet.Connack connack =
         socket.connect(
-            clients.id(), how -> how.username("alice").password(ChallengeSource.PASSWORD));
+            clients.id(), options -> options.username("alice").password(ChallengeSource.PASSWORD));
 
     assertThat(connack.properties().has(Property.AUTHENTICATION_METHOD)).isFalse();
     socket.expectSilence();

@@ -117,7 +117,8 @@ final class HostingNode implements AutoCloseable {
     var address = (InetSocketAddress) relais.serving().getFirst().address();
     Set<String> payloads = new TreeSet<>();
     try (var client = new MqttSocket(user, Link.tcp(address), MQTT_5)) {
-      client.sendConnect(user, how -> how.username(user).password(PASSWORD.password()));
+      client.sendConnect(
+          user, connecting -> connecting.username(user).password(PASSWORD.password()));
       if (client.expect(Packet.Connack.class).reason().isError()) {
         return payloads;
       }

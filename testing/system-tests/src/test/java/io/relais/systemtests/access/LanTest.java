@@ -76,7 +76,8 @@ class LanTest {
       }
       try (MqttSocket device = open(ready, 2)) {
         device
-            .sendConnect("lamp", how -> how.username("secret-token").password("secret-word"))
+            .sendConnect(
+                "lamp", options -> options.username("secret-token").password("secret-word"))
             .expectRefused(ReasonCode.NOT_AUTHORIZED);
       }
       try (MqttSocket tls = open(ready, 2)) {

@@ -129,6 +129,6 @@ class LoginLimitsTest {
     return clients
         .open(version)
         .timeout(Duration.ofSeconds(20)) // hashes take time
-        .sendConnect(clients.id(), how -> how.username(username).password(password));
+        .sendConnect(clients.id(), options -> options.username(username).password(password));
   }
 }

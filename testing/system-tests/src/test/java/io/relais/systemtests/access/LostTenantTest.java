@@ -55,7 +55,7 @@ class LostTenantTest {
                 api.post(
                     "/api/v1/users/generate",
                     Api.json("{'usernames': ['ann'], 'groups': [], 'replace': true}"))))
-        .allSatisfy(answer -> assertThat(answer.body()).contains("without a tenant", "ann"));
+        .allSatisfy(response -> assertThat(response.body()).contains("without a tenant", "ann"));
     assertThat(node.readBy("ann")).containsExactly("acme");
   }
 
@@ -97,7 +97,7 @@ class LostTenantTest {
       relais
           .clients()
           .open(MQTT_5)
-          .sendConnect("pump", how -> how.username("ann").password("her old password"))
+          .sendConnect("pump", options -> options.username("ann").password("her old password"))
           .expectRefused(ReasonCode.NOT_AUTHORIZED);
       assertThat(
               api.post("/api/v1/explain/connect", Api.json("{'username': 'ann'}")).is(200).body())
@@ -217,8 +217,8 @@ class LostTenantTest {
     return choices[random.nextInt(choices.length)];
   }
 
-  private static String outcome(Api.Answer answer) {
-    assertThat(answer.status()).as(answer.body()).isLessThan(500);
-    return ": " + answer.status();
+  private static String outcome(Api.Answer response) {
+    assertThat(response.status()).as(response.body()).isLessThan(500);
+    return ": " + response.status();
   }
 }

@@ -22,29 +22,29 @@ final class PrefixPolicy implements Policy {
   private final Map<String, CompletableFuture<Boolean>> questions = new ConcurrentHashMap<>();
 
   /// Answers all questions about this topic, filter or client id, past ones and those to come.
-  void answer(String about, Verdict verdict) {
-    verdict(about).complete(verdict);
+  void answer(String subject, Verdict verdict) {
+    verdict(subject).complete(verdict);
   }
 
   /// Done once it was asked about this, which says that the broker waits (or waited) for an answer.
-  CompletableFuture<Boolean> asked(String about) {
-    return questions.computeIfAbsent(about, _ -> new CompletableFuture<>());
+  CompletableFuture<Boolean> asked(String subject) {
+    return questions.computeIfAbsent(subject, _ -> new CompletableFuture<>());
   }
 
-  private CompletableFuture<Verdict> verdict(String about) {
-    return verdicts.computeIfAbsent(about, _ -> new CompletableFuture<>());
+  private CompletableFuture<Verdict> verdict(String subject) {
+    return verdicts.computeIfAbsent(subject, _ -> new CompletableFuture<>());
   }
 
-  private Verdict decide(Client client, String about, Consumer<Verdict> later) {
-    if (about.startsWith(DENIED)) {
+  private Verdict decide(Client client, String subject, Consumer<Verdict> later) {
+    if (subject.startsWith(DENIED)) {
       return Verdict.DENY;
     }
-    if (about.startsWith(BOBS) && !"bob".equals(client.username())) {
+    if (subject.startsWith(BOBS) && !"bob".equals(client.username())) {
       return Verdict.DENY;
     }
-    if (about.startsWith(LATER)) {
-      var _ = verdict(about).thenAcceptAsync(later);
-      asked(about).complete(true);
+    if (subject.startsWith(LATER)) {
+      var _ = verdict(subject).thenAcceptAsync(later);
+      asked(subject).complete(true);
       return Verdict.LATER;
     }
     return Verdict.ALLOW;

@@ -38,12 +38,13 @@ class ProblemsConformanceTest {
     return clients.connected(MQTT_5, ProblemsConformanceTest::small);
   }
 
-  private static Connecting small(Connecting how) {
-    return how.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL);
+  private static Connecting small(Connecting options) {
+    return options.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL);
   }
 
   private MqttSocket incurious() {
-    return clients.connected(MQTT_5, how -> how.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
+    return clients.connected(
+        MQTT_5, options -> options.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
   }
 
   private static void plain(Properties properties) {
@@ -144,15 +145,15 @@ class ProblemsConformanceTest {
   void connack_is_plain_for_a_client_that_takes_only_small_packets() {
     List<UnaryOperator<Connecting>> refused =
         List.of(
-            how -> how.username("alice").password("wrong"),
-            how -> how.property(Property.AUTHENTICATION_METHOD, "NONE"),
-            how -> how.will("a/#", "x", 0, false),
-            how -> how.id(DENIED + clients.id()));
+            options -> options.username("alice").password("wrong"),
+            options -> options.property(Property.AUTHENTICATION_METHOD, "NONE"),
+            options -> options.will("a/#", "x", 0, false),
+            options -> options.id(DENIED + clients.id()));
 
-    for (UnaryOperator<Connecting> how : refused) {
+    for (UnaryOperator<Connecting> customizer : refused) {
       MqttSocket socket = clients.open(MQTT_5);
       socket.sendConnect(
-          clients.id(), h -> how.apply(h).property(Property.MAXIMUM_PACKET_SIZE, 12L));
+          clients.id(), h -> customizer.apply(h).property(Property.MAXIMUM_PACKET_SIZE, 12L));
 
       Packet.Connack connack = socket.expect(Packet.Connack.class);
       assertThat(connack.reason().isError()).isTrue();
@@ -168,7 +169,8 @@ class ProblemsConformanceTest {
 
     socket.sendConnect(
         clients.id(),
-        how -> how.username("alice").password("wrong").property(Property.MAXIMUM_PACKET_SIZE, 4L));
+        options ->
+            options.username("alice").password("wrong").property(Property.MAXIMUM_PACKET_SIZE, 4L));
 
     socket.expectClosed();
   }
@@ -202,7 +204,7 @@ class ProblemsConformanceTest {
     Packet.Puback puback = socket.expect(Packet.Puback.class);
     assertThat(puback.properties().string(Property.REASON_STRING)).isNotBlank();
     MqttSocket refused = clients.open(MQTT_5);
-    refused.sendConnect(clients.id(), how -> how.username("alice").password("wrong"));
+    refused.sendConnect(clients.id(), options -> options.username("alice").password("wrong"));
     assertThat(refused.expectRefused(BAD_USER_NAME_OR_PASSWORD)).isNotNull();
   }
 }

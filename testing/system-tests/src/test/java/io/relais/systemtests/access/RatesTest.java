@@ -50,15 +50,15 @@ class RatesTest {
   private ReasonCode connecting(ProtocolVersion version, String clientId) {
     return clients
         .open(version)
-        .sendConnect(clientId, how -> how.username("ann").password("any"))
+        .sendConnect(clientId, options -> options.username("ann").password("any"))
         .expect(Packet.Connack.class)
         .reason();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"client", "user", "address", "listener"})
-  void connections_beyond_the_rate_are_refused(String whose) {
-    relais.restart("limits.rates." + whose + ".connections=3");
+  void connections_beyond_the_rate_are_refused(String scope) {
+    relais.restart("limits.rates." + scope + ".connections=3");
     for (int i = 0; i < 3; i++) {
       assertThat(connecting(MQTT_5, "same")).isEqualTo(ReasonCode.SUCCESS);
     }
@@ -67,7 +67,7 @@ class RatesTest {
     assertThat(connecting(MQTT_3_1_1, "same")).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
     assertThat(connecting(MQTT_5, "other"))
         .isEqualTo(
-            whose.equals("client") ? ReasonCode.SUCCESS : ReasonCode.CONNECTION_RATE_EXCEEDED);
+            scope.equals("client") ? ReasonCode.SUCCESS : ReasonCode.CONNECTION_RATE_EXCEEDED);
     assertThat(relais.count(Counter.RATE_LIMITED_CONNECTS)).isGreaterThanOrEqualTo(2);
   }
 
@@ -116,7 +116,7 @@ class RatesTest {
   void a_client_that_is_read_slowly_outlives_its_keep_alive_and_is_answered_in_the_end() {
     relais.restart("limits.rates.client.messages=1");
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("slow", how -> how.keepAlive(1));
+    client.connect("slow", options -> options.keepAlive(1));
 
     for (int i = 1; i <= 4; i++) {
       client.sendPublish("a", "m", 1, i);
@@ -133,7 +133,7 @@ class RatesTest {
   void filters_beyond_the_rate_are_refused_each_by_itself(ProtocolVersion version) {
     relais.restart("limits.rates.user.subscribes=2");
     MqttSocket client = clients.open(version);
-    client.sendConnect("c", how -> how.username("ann").password("any"));
+    client.sendConnect("c", options -> options.username("ann").password("any"));
     client.expect(Packet.Connack.class);
 
     client.send(

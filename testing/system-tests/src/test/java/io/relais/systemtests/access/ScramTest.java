@@ -72,12 +72,13 @@ class ScramTest {
               .build());
     }
 
-    Login connect(UnaryOperator<Connecting> more) {
+    Login connect(UnaryOperator<Connecting> customizer) {
       byte[] first = scram.clientFirstMessage().toString().getBytes(UTF_8);
       socket.sendConnect(
           UUID.randomUUID().toString(),
-          how ->
-              more.apply(how)
+          options ->
+              customizer
+                  .apply(options)
                   .property(Property.AUTHENTICATION_METHOD, METHOD)
                   .property(Property.AUTHENTICATION_DATA, first));
       return this;
@@ -129,11 +130,11 @@ class ScramTest {
   }
 
   private static Login login(EmbeddedRelais node, String username, String password) {
-    return Login.of(node.clients().open(MQTT_5), username, password).connect(how -> how);
+    return Login.of(node.clients().open(MQTT_5), username, password).connect(options -> options);
   }
 
-  private Login login(String username, UnaryOperator<Connecting> how) {
-    return Login.of(relais.clients().open(MQTT_5), username, PASSWORD).connect(how);
+  private Login login(String username, UnaryOperator<Connecting> customizer) {
+    return Login.of(relais.clients().open(MQTT_5), username, PASSWORD).connect(customizer);
   }
 
   private static void add(EmbeddedRelais node, String username) {
@@ -144,7 +145,7 @@ class ScramTest {
 
   private ReasonCode withPassword(String username, String password) {
     MqttSocket socket = relais.clients().open(MQTT_5).timeout(TIMEOUT);
-    socket.sendConnect("plain", how -> how.username(username).password(password));
+    socket.sendConnect("plain", options -> options.username(username).password(password));
     return socket.expect(Packet.Connack.class).reason();
   }
 
@@ -209,9 +210,9 @@ class ScramTest {
                 + " {'effect': 'allow', 'filter': 'night', 'group': 'night'},"
                 + " {'effect': 'allow', 'filter': '#', 'username': 'root'}]"));
 
-    assertThat(login("ann", how -> how.id("root").username("root")).refusal())
+    assertThat(login("ann", options -> options.id("root").username("root")).refusal())
         .isEqualTo(NOT_AUTHORIZED);
-    MqttSocket ann = login("ann", how -> how.id("ann").username("root")).accepted();
+    MqttSocket ann = login("ann", options -> options.id("ann").username("root")).accepted();
     Login.of(ann, "ann", PASSWORD).again().acceptedAgain();
     ann.subscribe("night", 1);
     assertThat(
@@ -219,7 +220,8 @@ class ScramTest {
         .containsExactly(NOT_AUTHORIZED);
 
     api.post("/api/v1/bans", json("{'kind': 'user', 'value': 'bob'}")).is(201);
-    assertThat(login("bob", how -> how.id("bob").username("ann")).refusal()).isEqualTo(BANNED);
+    assertThat(login("bob", options -> options.id("bob").username("ann")).refusal())
+        .isEqualTo(BANNED);
     api.delete(USERS + "/ann").is(204);
     assertThat(ann.expectRefused(NOT_AUTHORIZED)).isNotNull();
   }
@@ -303,8 +305,8 @@ class ScramTest {
       StoreFiles.importLines(folder.resolve("copy"), lines, "export");
     }
 
-    for (Path one : List.of(data, folder.resolve("copy"))) {
-      try (var node = EmbeddedRelais.start("store=disk", "data=" + one)) {
+    for (Path directory : List.of(data, folder.resolve("copy"))) {
+      try (var node = EmbeddedRelais.start("store=disk", "data=" + directory)) {
         assertThat(saltOf(node, "unknown")).isEqualTo(salt);
         login(node, "ann", PASSWORD).accepted();
       }
@@ -327,12 +329,12 @@ class ScramTest {
   @Test
   @Tag("tools")
   void a_certificate_that_gives_the_user_name_allows_no_other_user() throws Exception {
-    Certificates made = Certificates.make(folder); // the client uses the one of the server
+    Certificates certificates = Certificates.make(folder); // the client uses the one of the server
     relais.restart(
         "listeners.0.transport=tls",
-        "listeners.0.tls.certificate=" + made.certificate(),
-        "listeners.0.tls.key=" + made.key(),
-        "listeners.0.tls.ca=" + made.authority(),
+        "listeners.0.tls.certificate=" + certificates.certificate(),
+        "listeners.0.tls.key=" + certificates.key(),
+        "listeners.0.tls.ca=" + certificates.authority(),
         "listeners.0.tls.client-certificate=required",
         "listeners.0.tls.username-from=cn");
     for (String name : List.of("localhost", "ann")) {
@@ -342,7 +344,10 @@ class ScramTest {
     String pub =
         "pub --scram -t t -n -h 127.0.0.1 -p %d --cafile %s --cert %s --key %s -u "
             .formatted(
-                relais.listener(0).getPort(), made.authority(), made.certificate(), made.key());
+                relais.listener(0).getPort(),
+                certificates.authority(),
+                certificates.certificate(),
+                certificates.key());
 
     run(0, pub + "localhost");
     run(0x86, pub + "ann");

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 class SlowLoginTest {
   @Test
   void who_sent_its_connect_in_time_may_wait_longer_for_the_answer() throws Exception {
-    var asked = new CountDownLatch(1);
-    var answer = new CountDownLatch(1);
+    var loginRequested = new CountDownLatch(1);
+    var mayRespond = new CountDownLatch(1);
     FakeHttpServer.Handler login =
         _ -> {
-          asked.countDown();
-          assertThat(answer.await(20, TimeUnit.SECONDS)).isTrue();
+          loginRequested.countDown();
+          assertThat(mayRespond.await(20, TimeUnit.SECONDS)).isTrue();
           return new Response(200, "{\"result\":\"allow\"}");
         };
     try (var service = new FakeHttpServer().on("/", login);
@@ -33,14 +33,14 @@ class SlowLoginTest {
                 "authentication.http.timeout=20s",
                 "authentication.http.url=" + service.url());
         MqttSocket waits = new MqttSocket("waits", Link.tcp(relais.tcp()), MQTT_3_1_1)) {
-      waits.sendConnect("waits", how -> how.username("bob").password("bobs").keepAlive(1));
-      assertThat(asked.await(20, TimeUnit.SECONDS)).isTrue();
+      waits.sendConnect("waits", options -> options.username("bob").password("bobs").keepAlive(1));
+      assertThat(loginRequested.await(20, TimeUnit.SECONDS)).isTrue();
       try (MqttSocket silent = new MqttSocket("silent", Link.tcp(relais.tcp()), MQTT_3_1_1)) {
         silent.expectClosed(); // so that the time of the first is over as well
       }
 
       long answeredNanos = System.nanoTime();
-      answer.countDown();
+      mayRespond.countDown();
 
       assertThat(waits.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
       waits.expectClosed(); // by its keep-alive, which counts from CONNACK on

@@ -146,16 +146,17 @@ class TenantIsolationTest {
         new MqttSocket(tenant + id, Link.tcp(node.listener(tenant.equals("a") ? 0 : 1)), MQTT_5);
     client.connect(
         id,
-        how ->
-            (random.nextBoolean() ? how.persistent() : how)
+        options ->
+            (random.nextBoolean() ? options.persistent() : options)
                 .will("t/will", tenant + " will", 1, true, answerTo("t/will")));
     Optional.ofNullable(connected.put(tenant + id, client)).ifPresent(MqttSocket::close);
   }
 
   /// A takeover by the other tenant would show as a DISCONNECT.
-  private void readUntil(Class<?> answer, String tenant, MqttSocket client) throws MalformedPacket {
+  private void readUntil(Class<?> responseType, String tenant, MqttSocket client)
+      throws MalformedPacket {
     for (Packet next = client.expectPacket();
-        !answer.isInstance(next);
+        !responseType.isInstance(next);
         next = client.expectPacket()) {
       assertThat(next).isInstanceOf(Packet.Publish.class);
       var message = (Packet.Publish) next;

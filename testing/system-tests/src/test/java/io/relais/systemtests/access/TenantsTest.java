@@ -44,7 +44,7 @@ class TenantsTest {
       ProtocolVersion version, String user, String id, UnaryOperator<Connecting> more) {
     MqttSocket client = relais.clients().open(version);
     return client.sendConnect(
-        id, how -> more.apply(how.username(user).password(ChallengeSource.PASSWORD)));
+        id, options -> more.apply(options.username(user).password(ChallengeSource.PASSWORD)));
   }
 
   private static MqttSocket accepted(MqttSocket client) {
@@ -53,7 +53,7 @@ class TenantsTest {
   }
 
   private MqttSocket connected(String user, String id) {
-    return accepted(connect(MQTT_5, user, id, how -> how));
+    return accepted(connect(MQTT_5, user, id, options -> options));
   }
 
   @Test
@@ -68,14 +68,13 @@ class TenantsTest {
             false,
             Properties.builder().add(Property.RESPONSE_TOPIC, "answer").build())
         .subscribe("#", 1);
-    Packet.Publish question = service.receive();
+    Packet.Publish request = service.receive();
     for (String topic :
-        List.of(
-            "acme", "acme/", "acme/$x", question.properties().string(Property.RESPONSE_TOPIC))) {
+        List.of("acme", "acme/", "acme/$x", request.properties().string(Property.RESPONSE_TOPIC))) {
       service.publish(topic, "!", 1);
     }
 
-    assertThat(question.topic()).isEqualTo("acme/ask");
+    assertThat(request.topic()).isEqualTo("acme/ask");
     assertThat(device.receive().topic()).isEqualTo("answer");
     assertThat(
             device
@@ -83,7 +82,7 @@ class TenantsTest {
                 .expect(Packet.Puback.class)
                 .reason())
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
-    connect(MQTT_5, "bob", "$tenant/acme/x", how -> how)
+    connect(MQTT_5, "bob", "$tenant/acme/x", options -> options)
         .expectRefused(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID);
   }
 
@@ -93,7 +92,7 @@ class TenantsTest {
     connect(MQTT_5, "alice", "more", Connecting::persistent)
         .expectRefused(ReasonCode.QUOTA_EXCEEDED);
     connected("alice", "second");
-    connect(MQTT_5, "alice", "third", how -> how).expectRefused(ReasonCode.QUOTA_EXCEEDED);
+    connect(MQTT_5, "alice", "third", options -> options).expectRefused(ReasonCode.QUOTA_EXCEEDED);
     MqttSocket device = connected("alice", "second").publishRetained("a", "x".repeat(2_000), 1);
     var large = new Packet.Publish(false, 1, true, "b", 7, Properties.NONE, new byte[2_000]);
 
@@ -196,9 +195,9 @@ class TenantsTest {
     Packet.Subscription second = MqttSocket.subscription("$queue/second/a", 1);
     ReasonCode granted = ReasonCode.granted(1);
 
-    for (UnaryOperator<Connecting> how :
+    for (UnaryOperator<Connecting> customizer :
         List.<UnaryOperator<Connecting>>of(same -> same, Connecting::persistent)) {
-      MqttSocket consumer = accepted(connect(MQTT_5, "alice", "x", how));
+      MqttSocket consumer = accepted(connect(MQTT_5, "alice", "x", customizer));
       assertThat(consumer.suback(Properties.NONE, first, second).reasons())
           .containsExactly(granted, ReasonCode.QUOTA_EXCEEDED);
     }
@@ -234,7 +233,7 @@ class TenantsTest {
     MqttSocket service = connected("bob", "service").subscribe("acme/status", 1);
     for (String name : List.of("once", "twice")) {
       connected("bob", name).publishRetained("acme/" + name, "x".repeat(3_000), 1);
-      accepted(connect(MQTT_5, "alice", "lamp", how -> how.will("status", name, 1, false)));
+      accepted(connect(MQTT_5, "alice", "lamp", options -> options.will("status", name, 1, false)));
       connected("alice", "lamp").publish("status", "back", 1);
     }
 
@@ -244,7 +243,8 @@ class TenantsTest {
 
   @Test
   void a_client_of_3_1_1_gets_its_earlier_acknowledgements_before_a_refusal_ends_its_connection() {
-    MqttSocket device = accepted(connect(ProtocolVersion.MQTT_3_1_1, "alice", "old", how -> how));
+    MqttSocket device =
+        accepted(connect(ProtocolVersion.MQTT_3_1_1, "alice", "old", options -> options));
     device.sendTogether(
         IntStream.of(1, 2)
             .mapToObj(

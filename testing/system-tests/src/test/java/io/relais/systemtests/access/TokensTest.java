@@ -108,13 +108,13 @@ class TokensTest {
 
   private MqttSocket connected(ProtocolVersion version, String username, String password) {
     MqttSocket socket = clients.open(version);
-    socket.connect(clients.id(), how -> how.username(username).password(password));
+    socket.connect(clients.id(), options -> options.username(username).password(password));
     return socket;
   }
 
   private @Nullable ReasonCode refused(ProtocolVersion version, String username, String password) {
     MqttSocket socket = clients.open(version);
-    socket.sendConnect(clients.id(), how -> how.username(username).password(password));
+    socket.sendConnect(clients.id(), options -> options.username(username).password(password));
     return socket.expectRefused(BAD_USER_NAME_OR_PASSWORD);
   }
 
@@ -141,8 +141,8 @@ class TokensTest {
     socket.subscribe(clients.topic(), 1);
 
     if (version.isV5()) {
-      Packet.Disconnect said = socket.expect(Packet.Disconnect.class, Duration.ofSeconds(20));
-      assertThat(said.reason()).isEqualTo(NOT_AUTHORIZED);
+      Packet.Disconnect disconnect = socket.expect(Packet.Disconnect.class, Duration.ofSeconds(20));
+      assertThat(disconnect.reason()).isEqualTo(NOT_AUTHORIZED);
     }
     socket.expectClosed(Duration.ofSeconds(20));
 
@@ -184,25 +184,27 @@ class TokensTest {
     String acl = ",\"acl\":{\"pub\":[\"up/+\"],\"sub\":[\"down\"]}";
     String token = token(Instant.now().plusSeconds(3600), acl);
     MqttSocket socket = clients.open(ProtocolVersion.MQTT_5);
-    socket.connect("of-a-token", how -> how.username("thing").password(token));
+    socket.connect("of-a-token", options -> options.username("thing").password(token));
 
     try (Api api = Api.ready(relais)) {
-      String who = "{'clientId': 'of-a-token', '%s': '%s'}";
-      Api.Answer may = explain(api, "publish", who.formatted("topic", "up/1"));
-      Api.Answer mayNot = explain(api, "publish", who.formatted("topic", "down"));
+      String bodyTemplate = "{'clientId': 'of-a-token', '%s': '%s'}";
+      Api.Answer may = explain(api, "publish", bodyTemplate.formatted("topic", "up/1"));
+      Api.Answer mayNot = explain(api, "publish", bodyTemplate.formatted("topic", "down"));
 
       assertThat(may.text("outcome")).isEqualTo("no-subscriber");
       assertThat(may.body()).contains("rules from the client's login").contains("up/+");
       assertThat(mayNot.text("outcome")).isEqualTo("denied");
-      assertThat(explain(api, "subscribe", who.formatted("filter", "down")).text("outcome"))
+      assertThat(
+              explain(api, "subscribe", bodyTemplate.formatted("filter", "down")).text("outcome"))
           .isEqualTo("allowed");
-      assertThat(explain(api, "subscribe", who.formatted("filter", "up/1")).text("outcome"))
+      assertThat(
+              explain(api, "subscribe", bodyTemplate.formatted("filter", "up/1")).text("outcome"))
           .isEqualTo("denied");
     }
   }
 
-  private static Api.Answer explain(Api api, String what, String body) {
-    return api.post("/api/v1/explain/" + what, Api.json(body)).is(200);
+  private static Api.Answer explain(Api api, String action, String body) {
+    return api.post("/api/v1/explain/" + action, Api.json(body)).is(200);
   }
 
   @EachVersion
@@ -215,7 +217,7 @@ class TokensTest {
       MqttSocket socket = clients.open(version);
       socket.connect(
           clients.id(),
-          how -> how.username("u").password(token).will(willTopic, willTopic, 1, false));
+          options -> options.username("u").password(token).will(willTopic, willTopic, 1, false));
       socket.cut();
     }
 

@@ -172,12 +172,12 @@ class WaysAroundRulesTest {
     // By an alias that another topic had before.
     forger.send(aliased("own/x")).send(aliased("secret/x")).send(aliased(""));
     for (String topic : TOPICS) {
-      clients.connected(MQTT_5, how -> how.will(topic, "forged", 1, true)).cut();
+      clients.connected(MQTT_5, options -> options.will(topic, "forged", 1, true)).cut();
     }
     // After all of them, and by the same paths.
     keeper.subscribe("own/#", 1);
     forger.publish("$delayed/0/own/sent", "", 1);
-    clients.connected(MQTT_5, how -> how.will("$delayed/0/own/left", "", 1, false)).cut();
+    clients.connected(MQTT_5, options -> options.will("$delayed/0/own/left", "", 1, false)).cut();
 
     assertThat(List.of(keeper.receive().topic(), keeper.receive().topic()))
         .containsExactlyInAnyOrder("own/sent", "own/left");

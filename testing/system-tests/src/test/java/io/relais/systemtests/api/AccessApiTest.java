@@ -34,7 +34,7 @@ class AccessApiTest {
 
   private ReasonCode connect(String username, String password) {
     MqttSocket client = clients.open(MQTT_5);
-    client.sendConnect(clients.id(), how -> how.username(username).password(password));
+    client.sendConnect(clients.id(), options -> options.username(username).password(password));
     return client.expect(Packet.Connack.class).reason();
   }
 
@@ -42,10 +42,10 @@ class AccessApiTest {
   void a_user_logs_in_from_the_moment_it_is_made_until_it_is_removed() {
     assertThat(connect("ann", "whatever")).isEqualTo(ReasonCode.SUCCESS); // there are no users yet
 
-    Api.Answer made =
+    Api.Answer created =
         api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
 
-    assertThat(made.body()).doesNotContain("password");
+    assertThat(created.body()).doesNotContain("password");
     assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connect("ann", "whatever")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'another one'}")).is(409);
@@ -94,8 +94,8 @@ class AccessApiTest {
     for (String role : List.of("viewer", "operator", "administrator")) {
       String body =
           json("{'username': '%s', 'role': '%s', 'password': 'a password'}".formatted(role, role));
-      Api.Answer made = api.post("/api/v1/accounts", body);
-      assertThat(made.is(201).body()).doesNotContain("a password");
+      Api.Answer created = api.post("/api/v1/accounts", body);
+      assertThat(created.is(201).body()).doesNotContain("a password");
     }
     Api viewer = as("viewer");
     Api operator = as("operator");
@@ -135,16 +135,16 @@ class AccessApiTest {
 
   @Test
   void a_key_is_shown_once_and_works_until_it_is_removed() {
-    Api.Answer made =
+    Api.Answer created =
         api.post("/api/v1/keys", json("{'name': 'prometheus', 'role': 'viewer'}")).is(201);
-    Api with = api.as(made.text("key"));
+    Api keyClient = api.as(created.text("key"));
 
-    with.get("/api/v1/clients").is(200);
-    with.post("/api/v1/publish", json("{'topic': 'a'}")).is(403);
-    assertThat(api.get("/api/v1/keys").body()).doesNotContain(made.text("key").substring(25));
-    api.as(made.text("key") + "x").get("/api/v1/clients").is(401);
-    api.delete("/api/v1/keys/" + made.text("id")).is(204);
-    with.get("/api/v1/clients").is(401);
+    keyClient.get("/api/v1/clients").is(200);
+    keyClient.post("/api/v1/publish", json("{'topic': 'a'}")).is(403);
+    assertThat(api.get("/api/v1/keys").body()).doesNotContain(created.text("key").substring(25));
+    api.as(created.text("key") + "x").get("/api/v1/clients").is(401);
+    api.delete("/api/v1/keys/" + created.text("id")).is(204);
+    keyClient.get("/api/v1/clients").is(401);
     api.post(
             "/api/v1/keys",
             json("{'name': 'old', 'role': 'viewer', 'expiresAt': '2020-01-01T00:00:00Z'}"))
@@ -249,7 +249,7 @@ class AccessApiTest {
     assertThat(api.get(RULES).json()).hasSize(2);
     assertThat(connect("ann", "wrong")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     MqttSocket ann = clients.open(MQTT_3_1_1);
-    ann.connect(clients.id(), how -> how.username("ann").password("anns password"));
+    ann.connect(clients.id(), options -> options.username("ann").password("anns password"));
     assertThat(ann.suback(Properties.NONE, MqttSocket.subscription("a", 0)).reasons())
         .containsExactly(ReasonCode.UNSPECIFIED_ERROR);
   }
@@ -275,7 +275,7 @@ class AccessApiTest {
     Api.Answer log = api.get("/api/v1/audit").is(200);
 
     List<String> actions = new ArrayList<>();
-    log.get("items").forEach(one -> actions.add(one.get("action").stringValue()));
+    log.get("items").forEach(entry -> actions.add(entry.get("action").stringValue()));
     assertThat(actions)
         .startsWith(
             "DELETE /api/v1/users/ann", "PUT /api/v1/authorization/rules", "POST /api/v1/users");

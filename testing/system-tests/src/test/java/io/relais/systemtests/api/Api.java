@@ -43,8 +43,8 @@ public final class Api implements AutoCloseable {
       return get(field).stringValue();
     }
 
-    public Answer is(int wanted) {
-      assertThat(status).as("status of: %s", body).isEqualTo(wanted);
+    public Answer is(int expected) {
+      assertThat(status).as("status of: %s", body).isEqualTo(expected);
       return this;
     }
 

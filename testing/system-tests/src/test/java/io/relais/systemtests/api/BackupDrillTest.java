@@ -35,7 +35,7 @@ class BackupDrillTest {
   void a_backup_goes_through_pipes_and_one_that_is_cut_short_says_so() throws IOException {
     try (var node = start("real");
         Api api = Api.ready(node)) {
-      String said =
+      String output =
           Script.run(
               folder,
               node,
@@ -53,7 +53,7 @@ class BackupDrillTest {
           relais store export second -o - >/dev/full || echo export $?
           """);
 
-      assertThat(said)
+      assertThat(output)
           .containsSubsequence(
               "OK",
               "OK",
@@ -99,16 +99,16 @@ class BackupDrillTest {
               "telemetry.sinks.s.url=" + url,
               "telemetry.rules.r.filter=r",
               "telemetry.rules.r.to=s")) {
-        MqttSocket ofCopy =
+        MqttSocket copySubscriber =
             copy.clients().connected(MQTT_5).publish("r", "1", 1).subscribe("in/#", 1);
-        assertThat(MqttSocket.text(ofCopy.receive())).isEqualTo("kept");
+        assertThat(MqttSocket.text(copySubscriber.receive())).isEqualTo("kept");
         service.setSoTimeout(2_000);
         assertThatThrownBy(service::accept).isInstanceOf(SocketTimeoutException.class);
         for (int i = 0; i < 100; i++) {
           publisher.publish("in/" + i, "x", 1);
           assertThat(subscriber.receive().topic()).isEqualTo("in/" + i);
         }
-        ofCopy.expectSilence();
+        copySubscriber.expectSilence();
         assertThat(other.count(Counter.CONNECTIONS_ACCEPTED)).isEqualTo(connections);
       }
     }
@@ -151,11 +151,11 @@ class BackupDrillTest {
     try (var copy = start("drill")) {
       copy.clients()
           .open(MQTT_5)
-          .sendConnect("a", how -> how.username("ann").password("a password of ann"))
+          .sendConnect("a", options -> options.username("ann").password("a password of ann"))
           .expectRefused(ReasonCode.NOT_AUTHORIZED);
       copy.clients()
           .open(MQTT_5)
-          .sendConnect("b", how -> how)
+          .sendConnect("b", options -> options)
           .expectRefused(ReasonCode.NOT_AUTHORIZED);
       assertThat(Stream.of("status", "firmware", "admin"))
           .filteredOn(topic -> mayPublish(copy, "gus", topic))
@@ -178,7 +178,7 @@ class BackupDrillTest {
   private static boolean mayPublish(EmbeddedRelais node, String user, String topic) {
     MqttSocket client =
         node.clients()
-            .connected(MQTT_5, how -> how.username(user).password("a password of " + user));
+            .connected(MQTT_5, options -> options.username(user).password("a password of " + user));
     return !client.sendPublish(topic, "x", 1, 1).expect(Packet.Puback.class).reason().isError();
   }
 

@@ -50,16 +50,16 @@ class BackupTest {
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
       token = String.valueOf(api.token());
-      MqttSocket away = clients.open(MQTT_5);
-      away.connect("away", Connecting::persistent);
-      away.subscribe("q", 1).disconnect();
+      MqttSocket offlineClient = clients.open(MQTT_5);
+      offlineClient.connect("away", Connecting::persistent);
+      offlineClient.subscribe("q", 1).disconnect();
       MqttSocket publisher = clients.connected(MQTT_5);
       for (int i = 0; i < 100; i++) {
         publisher.publish("q", "" + i, 1);
       }
       publisher.publishRetained("r", "kept", 1);
       var stop = new AtomicBoolean();
-      Thread more =
+      Thread backgroundPublisher =
           Thread.ofVirtual()
               .start(
                   () -> {
@@ -72,7 +72,7 @@ class BackupTest {
       backUp(relais, api, file);
 
       stop.set(true);
-      more.join();
+      backgroundPublisher.join();
       assertThat(data.resolve("backup")).doesNotExist();
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
           .isEqualTo("rw-------");
@@ -86,10 +86,10 @@ class BackupTest {
         Clients clients = new Clients(relais);
         Api api = new Api(relais.api())) {
       api.as(token).get("/api/v1/nodes").is(200);
-      MqttSocket back = clients.open(MQTT_5);
-      back.connect("away", Connecting::persistent);
+      MqttSocket reconnected = clients.open(MQTT_5);
+      reconnected.connect("away", Connecting::persistent);
       for (int i = 0; i < 100; i++) {
-        assertThat(text(back.receive())).isEqualTo("" + i);
+        assertThat(text(reconnected.receive())).isEqualTo("" + i);
       }
       MqttSocket reader = clients.connected(MQTT_5).subscribe("r", 1);
       assertThat(text(reader.receive())).isEqualTo("kept");

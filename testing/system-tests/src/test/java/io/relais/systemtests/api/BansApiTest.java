@@ -41,7 +41,7 @@ class BansApiTest {
   private MqttSocket connecting(ProtocolVersion version, String clientId, String username) {
     return clients
         .open(version)
-        .sendConnect(clientId, how -> how.username(username).password("a password"));
+        .sendConnect(clientId, options -> options.username(username).password("a password"));
   }
 
   private ReasonCode answer(ProtocolVersion version, String clientId, String username) {
@@ -61,29 +61,29 @@ class BansApiTest {
   void who_is_banned_is_disconnected_and_refused_until_the_ban_is_removed(
       String kind, String value) {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'a password'}")).is(201);
-    MqttSocket there = connecting(MQTT_5, "press-7", "ann");
-    assertThat(there.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
+    MqttSocket connected = connecting(MQTT_5, "press-7", "ann");
+    assertThat(connected.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
 
-    Api.Answer made = ban(kind, value).is(201);
+    Api.Answer created = ban(kind, value).is(201);
 
-    assertThat(made.text("by")).isEqualTo("admin");
-    assertThat(made.get("until").isNull()).isTrue();
-    assertThat(there.expect(Packet.Disconnect.class).reason())
+    assertThat(created.text("by")).isEqualTo("admin");
+    assertThat(created.get("until").isNull()).isTrue();
+    assertThat(connected.expect(Packet.Disconnect.class).reason())
         .isEqualTo(ReasonCode.ADMINISTRATIVE_ACTION);
-    there.expectClosed();
+    connected.expectClosed();
     assertThat(answer(MQTT_5, "press-7", "ann")).isEqualTo(ReasonCode.BANNED);
     assertThat(answer(MQTT_3_1_1, "press-7", "ann")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
     assertThat(relais.count(Counter.BANNED_CONNECTS)).isEqualTo(2);
-    api.delete(BANS + "/" + made.text("id")).is(204);
+    api.delete(BANS + "/" + created.text("id")).is(204);
     assertThat(answer(MQTT_5, "press-7", "ann")).isEqualTo(ReasonCode.SUCCESS);
-    api.delete(BANS + "/" + made.text("id")).is(404);
+    api.delete(BANS + "/" + created.text("id")).is(404);
   }
 
   @Test
   void clients_that_a_ban_does_not_speak_of_stay_and_come_in() {
     api.post("/api/v1/users", json("{'username': 'bob', 'password': 'a password'}")).is(201);
-    MqttSocket there = connecting(MQTT_3_1_1, "drill-1", "bob");
-    assertThat(there.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
+    MqttSocket connected = connecting(MQTT_3_1_1, "drill-1", "bob");
+    assertThat(connected.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
 
     ban("client", "press-7").is(201);
     ban("user", "ann").is(201);
@@ -92,18 +92,18 @@ class BansApiTest {
     ban("client-pattern", "press-*").is(201);
     ban("user-pattern", "a*").is(201);
 
-    there.expectSilence();
+    connected.expectSilence();
     assertThat(answer(MQTT_5, "drill-2", "bob")).isEqualTo(ReasonCode.SUCCESS);
   }
 
   @Test
   void a_client_of_3_1_1_that_is_banned_is_closed() {
-    MqttSocket there = clients.open(MQTT_3_1_1);
-    there.connect("old");
+    MqttSocket connected = clients.open(MQTT_3_1_1);
+    connected.connect("old");
 
     ban("client", "old").is(201);
 
-    there.expectClosed();
+    connected.expectClosed();
   }
 
   @Test
@@ -129,7 +129,7 @@ class BansApiTest {
     String cursor = "";
     while (true) {
       Api.Answer page = api.get(BANS + "?limit=2" + cursor).is(200);
-      page.get("items").forEach(one -> values.add(one.get("value").stringValue()));
+      page.get("items").forEach(item -> values.add(item.get("value").stringValue()));
       if (page.get("next").isNull()) {
         return values;
       }
@@ -190,12 +190,12 @@ class BansApiTest {
 
     viewer.get(BANS).is(403);
     viewer.post(BANS, json("{'kind': 'client', 'value': 'x'}")).is(403);
-    Api.Answer made = operator.post(BANS, json("{'kind': 'client', 'value': 'x'}")).is(201);
-    operator.delete(BANS + "/" + made.text("id")).is(204);
+    Api.Answer created = operator.post(BANS, json("{'kind': 'client', 'value': 'x'}")).is(201);
+    operator.delete(BANS + "/" + created.text("id")).is(204);
 
     JsonNode log = api.get("/api/v1/audit").get("items");
     assertThat(log.get(0).get("action").stringValue())
-        .isEqualTo("DELETE /api/v1/bans/" + made.text("id"));
+        .isEqualTo("DELETE /api/v1/bans/" + created.text("id"));
     assertThat(log.get(0).get("before").get("value").stringValue()).isEqualTo("x");
     assertThat(log.get(1).get("action").stringValue()).isEqualTo("POST /api/v1/bans");
     assertThat(log.get(1).get("who").stringValue()).isEqualTo("operator");
@@ -265,9 +265,10 @@ class BansApiTest {
   void explain_tells_of_a_ban() {
     ban("client-pattern", "press-*").is(201);
 
-    Api.Answer told = api.post("/api/v1/explain/connect", json("{'clientId': 'press-7'}")).is(200);
+    Api.Answer explanation =
+        api.post("/api/v1/explain/connect", json("{'clientId': 'press-7'}")).is(200);
 
-    assertThat(told.text("outcome")).isEqualTo("denied");
-    assertThat(told.body()).contains("the client-pattern 'press-*' is banned");
+    assertThat(explanation.text("outcome")).isEqualTo("denied");
+    assertThat(explanation.body()).contains("the client-pattern 'press-*' is banned");
   }
 }

@@ -90,9 +90,9 @@ class ClientEventsTest {
 
     assertThat(next(watcher, "moves").event()).isEqualTo("connected");
     for (int i = 1; i < 12; i++) {
-      Event gone = next(watcher, "moves");
-      assertThat(gone.event()).isEqualTo("disconnected");
-      assertThat(gone.text("reason")).isEqualTo("session-taken-over");
+      Event disconnected = next(watcher, "moves");
+      assertThat(disconnected.event()).isEqualTo("disconnected");
+      assertThat(disconnected.text("reason")).isEqualTo("session-taken-over");
       assertThat(next(watcher, "moves").event()).isEqualTo("connected");
     }
   }
@@ -104,7 +104,7 @@ class ClientEventsTest {
       connected(version, "cut").cut();
       assertThat(next(watcher, "cut").text("reason")).isEqualTo("connection-lost");
 
-      connected(version, "wrong").sendConnect("wrong", how -> how);
+      connected(version, "wrong").sendConnect("wrong", options -> options);
       assertThat(next(watcher, "wrong").text("reason")).isEqualTo("protocol-error");
 
       connected(version, "kicked");
@@ -118,7 +118,7 @@ class ClientEventsTest {
           .is(201);
       assertThat(next(watcher, "banned").text("reason")).isEqualTo("banned");
 
-      clients.open(version).connect("quiet", how -> how.keepAlive(1));
+      clients.open(version).connect("quiet", options -> options.keepAlive(1));
       assertThat(next(watcher, "quiet").text("reason")).isEqualTo("keep-alive-timeout");
     }
   }
@@ -173,21 +173,21 @@ class ClientEventsTest {
     watcher.disconnect();
     connected(version, "missed");
 
-    MqttSocket back = clients.open(version);
-    back.connect("watcher", Connecting::persistent);
+    MqttSocket reconnected = clients.open(version);
+    reconnected.connect("watcher", Connecting::persistent);
     connected(version, "second");
 
-    assertThat(next(back, "watcher").event()).isEqualTo("connected");
-    assertThat(next(back, "second").event()).isEqualTo("connected");
+    assertThat(next(reconnected, "watcher").event()).isEqualTo("connected");
+    assertThat(next(reconnected, "second").event()).isEqualTo("connected");
   }
 
   @Test
   void a_group_shares_events() {
-    MqttSocket one = clients.connected(MQTT_5).subscribe("$share/g/$events/client/connected", 1);
+    MqttSocket member = clients.connected(MQTT_5).subscribe("$share/g/$events/client/connected", 1);
 
     connected(MQTT_5, "shared");
 
-    assertThat(next(one, "shared").event()).isEqualTo("connected");
+    assertThat(next(member, "shared").event()).isEqualTo("connected");
   }
 
   @Test

@@ -45,13 +45,13 @@ class ClientsApiTest {
     client.disconnect();
     await().until(() -> !api.get("/api/v1/clients/meter-1").get("connected").booleanValue());
     clients.connected(MQTT_3_1_1).publish("a/b", "waits", 1);
-    Api.Answer away = api.get("/api/v1/clients/meter-1").is(200);
-    assertThat(away.get("connected").booleanValue()).isFalse();
-    assertThat(away.get("protocol").isNull()).isTrue();
-    assertThat(away.get("queuedMessages").intValue()).isEqualTo(1);
+    Api.Answer offline = api.get("/api/v1/clients/meter-1").is(200);
+    assertThat(offline.get("connected").booleanValue()).isFalse();
+    assertThat(offline.get("protocol").isNull()).isTrue();
+    assertThat(offline.get("queuedMessages").intValue()).isEqualTo(1);
     assertThat(
-            away.get("sessionExpirySeconds").isNull()
-                || away.get("sessionExpirySeconds").longValue() > 0)
+            offline.get("sessionExpirySeconds").isNull()
+                || offline.get("sessionExpirySeconds").longValue() > 0)
         .isTrue();
     JsonNode waiting = api.get("/api/v1/clients/meter-1/queue").get("items").get(0);
     assertThat(waiting.get("topic").stringValue()).isEqualTo("a/b");
@@ -73,7 +73,7 @@ class ClientsApiTest {
     String cursor = "";
     for (int pages = 0; pages < 10; pages++) {
       Api.Answer page = api.get("/api/v1/clients?filter=PAGE-&limit=3" + cursor).is(200);
-      page.get("items").forEach(one -> seen.add(one.get("clientId").stringValue()));
+      page.get("items").forEach(item -> seen.add(item.get("clientId").stringValue()));
       if (page.get("next").isNull()) {
         break;
       }
@@ -93,7 +93,7 @@ class ClientsApiTest {
     String cursor = "";
     for (int pages = 0; pages < 10; pages++) {
       Api.Answer page = api.get("/api/v1/clients?limit=2" + query + cursor).is(200);
-      page.get("items").forEach(one -> seen.add(one.get("clientId").stringValue()));
+      page.get("items").forEach(item -> seen.add(item.get("clientId").stringValue()));
       if (page.get("next").isNull()) {
         return seen;
       }
@@ -111,7 +111,8 @@ class ClientsApiTest {
     for (int i = 0; i < 9; i++) {
       MqttSocket client = clients.open(MQTT_5);
       String user = i % 3 == 0 ? "ann" : "bob";
-      client.connect("c" + i, how -> how.persistent().username(user).password("a password"));
+      client.connect(
+          "c" + i, options -> options.persistent().username(user).password("a password"));
       if (i % 2 == 1) {
         client.disconnect();
       }
@@ -136,13 +137,13 @@ class ClientsApiTest {
 
   @Test
   void a_listener_says_how_many_connections_it_has() {
-    MqttSocket one = clients.open(MQTT_5);
-    one.connect("one");
+    MqttSocket first = clients.open(MQTT_5);
+    first.connect("one");
     clients.open(MQTT_5).connect("two");
 
     assertThat(connections()).containsExactly(2, 0);
 
-    one.disconnect();
+    first.disconnect();
     await().untilAsserted(() -> assertThat(connections()).containsExactly(1, 0));
   }
 
@@ -152,7 +153,7 @@ class ClientsApiTest {
     api.get("/api/v1/listeners")
         .is(200)
         .get("items")
-        .forEach(one -> found.add(one.get("connections").intValue()));
+        .forEach(listener -> found.add(listener.get("connections").intValue()));
     return found;
   }
 
@@ -162,8 +163,8 @@ class ClientsApiTest {
     String path = "/api/v1/clients/away%20with%2Fit";
 
     api.delete(path).is(204);
-    Packet.Disconnect said = client.expect(Packet.Disconnect.class);
-    assertThat(said.reason()).isEqualTo(ReasonCode.ADMINISTRATIVE_ACTION);
+    Packet.Disconnect disconnect = client.expect(Packet.Disconnect.class);
+    assertThat(disconnect.reason()).isEqualTo(ReasonCode.ADMINISTRATIVE_ACTION);
     assertThat(api.get(path).is(200).get("connected").booleanValue()).isFalse();
     api.delete(path).is(409);
     api.delete(path + "?session=true").is(204);
@@ -175,7 +176,7 @@ class ClientsApiTest {
   @ValueSource(booleans = {true, false})
   void an_operator_ends_a_subscription_of_a_connected_client(boolean persistent) {
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("c", how -> persistent ? how.persistent() : how);
+    client.connect("c", options -> persistent ? options.persistent() : options);
     client.subscribe("x/#", 1).subscribe("y", 1);
     String path = "/api/v1/clients/c/subscriptions?filter=";
 
@@ -215,22 +216,22 @@ class ClientsApiTest {
     api.delete(path + "$share/g/y").is(204);
 
     publisher.publish("x", "no", 1).publish("y", "no", 1).publish("z", "yes", 1);
-    MqttSocket back = clients.open(MQTT_5);
-    back.connect("away", Connecting::persistent);
-    assertThat(text(back.receive())).isEqualTo("waits");
-    assertThat(text(back.receive())).isEqualTo("yes");
+    MqttSocket reconnected = clients.open(MQTT_5);
+    reconnected.connect("away", Connecting::persistent);
+    assertThat(text(reconnected.receive())).isEqualTo("waits");
+    assertThat(text(reconnected.receive())).isEqualTo("yes");
     assertThat(api.get("/api/v1/subscriptions?clientId=away").get("items")).hasSize(1);
     api.delete(path + "x").is(404);
   }
 
   @Test
   void subscriptions_are_listed_by_client_and_filter_page_by_page() {
-    MqttSocket here = persistent("a");
-    here.subscribe("x/1", 0);
-    here.subscribe("x/2", 1);
-    here.subscribe("$share/g/x", 2);
-    MqttSocket gone = persistent("b");
-    gone.subscribe("y/+", 2).disconnect();
+    MqttSocket online = persistent("a");
+    online.subscribe("x/1", 0);
+    online.subscribe("x/2", 1);
+    online.subscribe("$share/g/x", 2);
+    MqttSocket offline = persistent("b");
+    offline.subscribe("y/+", 2).disconnect();
 
     List<String> seen = new ArrayList<>();
     String cursor = "";
@@ -238,13 +239,13 @@ class ClientsApiTest {
       Api.Answer page = api.get("/api/v1/subscriptions?limit=2" + cursor).is(200);
       page.get("items")
           .forEach(
-              one ->
+              item ->
                   seen.add(
-                      one.get("clientId").stringValue()
+                      item.get("clientId").stringValue()
                           + " "
-                          + one.get("filter").stringValue()
+                          + item.get("filter").stringValue()
                           + " "
-                          + one.get("qos").intValue()));
+                          + item.get("qos").intValue()));
       if (page.get("next").isNull()) {
         break;
       }

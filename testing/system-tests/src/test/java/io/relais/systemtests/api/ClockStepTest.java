@@ -165,7 +165,7 @@ class ClockStepTest {
   private static ReasonCode connect(Clients clients, String clientId) {
     return clients
         .open(MQTT_5)
-        .sendConnect(clientId, how -> how)
+        .sendConnect(clientId, options -> options)
         .expect(Packet.Connack.class)
         .reason();
   }

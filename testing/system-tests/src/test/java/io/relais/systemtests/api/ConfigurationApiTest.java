@@ -47,8 +47,8 @@ class ConfigurationApiTest {
 
   @AfterEach
   void close() throws Exception {
-    for (AutoCloseable one : open.reversed()) {
-      one.close();
+    for (AutoCloseable resource : open.reversed()) {
+      resource.close();
     }
     stop();
   }
@@ -98,12 +98,12 @@ class ConfigurationApiTest {
     return started;
   }
 
-  private Api api(Relais of) {
-    Api anybody = new Api(of.api());
+  private Api api(Relais relais) {
+    Api anonymous = new Api(relais.api());
     String token =
-        anybody.post("/api/v1/session", Api.signIn("admin", Api.PASSWORD)).is(200).text("token");
-    Api api = anybody.as(token);
-    open.add(anybody);
+        anonymous.post("/api/v1/session", Api.signIn("admin", Api.PASSWORD)).is(200).text("token");
+    Api api = anonymous.as(token);
+    open.add(anonymous);
     open.add(api);
     return api;
   }
@@ -124,8 +124,8 @@ class ConfigurationApiTest {
     return clients;
   }
 
-  private static int port(Relais of, int listener) {
-    return ((InetSocketAddress) of.serving().get(listener).address()).getPort();
+  private static int port(Relais relais, int listener) {
+    return ((InetSocketAddress) relais.serving().get(listener).address()).getPort();
   }
 
   private static Api.Answer patch(Api api, String changes) {
@@ -186,8 +186,8 @@ class ConfigurationApiTest {
     assertThat(value(api, "log.level")).isEqualTo("info");
     unknown.isWrongAt("limits.topic-aliass");
     assertThat(unknown.body()).contains("did you mean limits.topic-alias?");
-    Api.Answer ofFile = patch(api, "{'limits.queue-messages': 7}").is(409);
-    assertThat(ofFile.text("detail"))
+    Api.Answer fileConflict = patch(api, "{'limits.queue-messages': 7}").is(409);
+    assertThat(fileConflict.text("detail"))
         .contains("limits.queue-messages is set in " + file() + ":3:19; change it there");
     patch(api, "{'data': 'elsewhere'}").isWrongAt("data");
     patch(api, "{'admin.password': 'a secret of mine'}").isWrongAt("admin.password");
@@ -253,12 +253,13 @@ class ConfigurationApiTest {
   void listeners_come_go_and_change_and_clients_of_others_notice_nothing() throws IOException {
     Relais relais = startWithDefaultListeners();
     Api api = api(relais);
-    int stays = free();
+    int stablePort = free();
     int changes = free();
-    String one = "{'bind': '127.0.0.1:%d'}".formatted(stays);
+    String stableListener = "{'bind': '127.0.0.1:%d'}".formatted(stablePort);
     String other = "{'bind': '127.0.0.1:%d'%s}";
-    patch(api, "{'listeners': [%s, %s]}".formatted(one, other.formatted(changes, ""))).is(200);
-    MqttSocket untouched = clients(stays).open(MQTT_5);
+    patch(api, "{'listeners': [%s, %s]}".formatted(stableListener, other.formatted(changes, "")))
+        .is(200);
+    MqttSocket untouched = clients(stablePort).open(MQTT_5);
     untouched.connect("untouched");
     Clients others = clients(changes);
     MqttSocket touched = others.open(MQTT_5);
@@ -267,12 +268,15 @@ class ConfigurationApiTest {
     patch(
             api,
             "{'listeners': [%s, %s]}"
-                .formatted(one, other.formatted(changes, ", 'allow-anonymous': false")))
+                .formatted(stableListener, other.formatted(changes, ", 'allow-anonymous': false")))
         .is(200);
 
     touched.expectClosed();
-    others.open(MQTT_5).sendConnect("again", how -> how).expectRefused(ReasonCode.NOT_AUTHORIZED);
-    patch(api, "{'listeners': [%s]}".formatted(one)).is(200);
+    others
+        .open(MQTT_5)
+        .sendConnect("again", options -> options)
+        .expectRefused(ReasonCode.NOT_AUTHORIZED);
+    patch(api, "{'listeners': [%s]}".formatted(stableListener)).is(200);
     assertThat(relais.serving()).hasSize(1);
     untouched.publish("a", "still there", 1);
   }
@@ -287,12 +291,12 @@ class ConfigurationApiTest {
     client.connect("client");
 
     try (ServerSocket taken = new ServerSocket(0, 1, java.net.InetAddress.getLoopbackAddress())) {
-      String there = "{'bind': '127.0.0.1:%d'}".formatted(taken.getLocalPort());
+      String conflictingListener = "{'bind': '127.0.0.1:%d'}".formatted(taken.getLocalPort());
       Api.Answer refused =
           patch(
                   api,
                   "{'log.level': 'warn', 'listeners': [%s, {'bind': '127.0.0.1:%d', 'path': ''}]}"
-                      .formatted(there, port))
+                      .formatted(conflictingListener, port))
               .is(409);
       assertThat(refused.text("detail")).contains("another process already listens there");
     }
@@ -318,27 +322,28 @@ class ConfigurationApiTest {
     stop();
 
     Relais again = start(ONE_LISTENER + "limits: {queue-messages: 9}\n");
-    Api then = api(again);
+    Api restartedApi = api(again);
 
-    assertThat(value(then, "limits.queue-messages")).isEqualTo("9");
-    assertThat(value(then, "mqtt.max-qos")).isEqualTo("1");
-    assertThat(key(then, "mqtt.max-qos").get("where").asString()).isEqualTo("API, revision 2");
+    assertThat(value(restartedApi, "limits.queue-messages")).isEqualTo("9");
+    assertThat(value(restartedApi, "mqtt.max-qos")).isEqualTo("1");
+    assertThat(key(restartedApi, "mqtt.max-qos").get("where").asString())
+        .isEqualTo("API, revision 2");
     assertThat(connect(clients(port(again, 0))).properties().intValue(Property.MAXIMUM_QOS, 2))
         .isEqualTo(1);
-    JsonNode newest = then.get(PATH + "/revisions").is(200).get("items").get(0);
+    JsonNode newest = restartedApi.get(PATH + "/revisions").is(200).get("items").get(0);
     assertThat(newest.get("number").asInt()).isEqualTo(2);
     assertThat(newest.get("by").asString()).isEqualTo("admin");
     assertThat(newest.at("/changes/0/before").asString()).isEqualTo("7");
     assertThat(newest.at("/changes/0/after").asString()).isEqualTo("8");
-    JsonNode first = then.get(PATH + "/revisions/1").is(200).content();
+    JsonNode first = restartedApi.get(PATH + "/revisions/1").is(200).content();
     assertThat(first.at("/values/mqtt.max-qos").asInt()).isEqualTo(1);
-    then.post(PATH + "/revisions/0/revert", "").is(200);
-    assertThat(value(then, "mqtt.max-qos")).isEqualTo("2");
-    then.post(PATH + "/revisions/1/revert", "").is(200);
-    assertThat(value(then, "mqtt.max-qos")).isEqualTo("1");
-    then.post(PATH + "/revisions/99/revert", "").is(404);
-    assertThat(then.get(PATH + "/revisions").get("items")).hasSize(4);
-    assertThat(then.get("/api/v1/audit").body()).contains("PATCH /api/v1/configuration");
+    restartedApi.post(PATH + "/revisions/0/revert", "").is(200);
+    assertThat(value(restartedApi, "mqtt.max-qos")).isEqualTo("2");
+    restartedApi.post(PATH + "/revisions/1/revert", "").is(200);
+    assertThat(value(restartedApi, "mqtt.max-qos")).isEqualTo("1");
+    restartedApi.post(PATH + "/revisions/99/revert", "").is(404);
+    assertThat(restartedApi.get(PATH + "/revisions").get("items")).hasSize(4);
+    assertThat(restartedApi.get("/api/v1/audit").body()).contains("PATCH /api/v1/configuration");
   }
 
   @Test
@@ -377,7 +382,7 @@ class ConfigurationApiTest {
 
     clients
         .open(MQTT_5)
-        .sendConnect("ann", how -> how.username("ann").password("x"))
+        .sendConnect("ann", options -> options.username("ann").password("x"))
         .expectRefused(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     await()
         .atMost(Duration.ofSeconds(5))
@@ -391,7 +396,7 @@ class ConfigurationApiTest {
     Files.writeString(file(), ONE_LISTENER);
     api.post(PATH + "/reload", "").is(200);
     api.put("/api/v1/authorization/rules", "[]").is(204);
-    clients.open(MQTT_5).connect("bob", how -> how.username("bob").password("x"));
+    clients.open(MQTT_5).connect("bob", options -> options.username("bob").password("x"));
   }
 
   @Test
@@ -421,14 +426,15 @@ class ConfigurationApiTest {
     patch(api, "{'limits.queue-bytes': '2MiB'}").is(200);
     stop();
 
-    String more = ONE_LISTENER + "limits: {payload-bytes: 4MiB}\n";
+    String changedYaml = ONE_LISTENER + "limits: {payload-bytes: 4MiB}\n";
 
-    assertThatThrownBy(() -> start(more))
+    assertThatThrownBy(() -> start(changedYaml))
         .hasMessageContaining(
             "API, revision 1: limits.queue-bytes is 2MiB, which is less than limits.payload-bytes");
     assertThat(
             value(
-                api(start(more.replace("4MiB", "4MiB, queue-bytes: 8MiB"))), "limits.queue-bytes"))
+                api(start(changedYaml.replace("4MiB", "4MiB, queue-bytes: 8MiB"))),
+                "limits.queue-bytes"))
         .isEqualTo("8MiB");
   }
 

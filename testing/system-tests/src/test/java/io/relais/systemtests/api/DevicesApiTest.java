@@ -65,7 +65,7 @@ class DevicesApiTest {
       clients
           .open(MQTT_3_1_1)
           .timeout(TIMEOUT)
-          .sendConnect(id, how -> how.username("ann").password("a guess"))
+          .sendConnect(id, options -> options.username("ann").password("a guess"))
           .expect(Packet.Connack.class);
     }
 
@@ -111,12 +111,13 @@ class DevicesApiTest {
         camera.send(Arrays.copyOf(packet, 4)).send(Arrays.copyOfRange(packet, 4, 100));
 
         camera.expectRefused(ReasonCode.PACKET_TOO_LARGE);
-        String why = "The payload has 2000000 bytes, the limit is 1048576 (limits.payload-bytes)";
+        String reason =
+            "The payload has 2000000 bytes, the limit is 1048576 (limits.payload-bytes)";
         assertThat(relais.count(Counter.PUBLISH_REFUSED)).isEqualTo(refused);
-        assertThat(get("devices/" + id).at("/refusedMessage/detail").asString()).isEqualTo(why);
+        assertThat(get("devices/" + id).at("/refusedMessage/detail").asString()).isEqualTo(reason);
         String messageId = get("explain/messages?clientId=" + id).at("/items/0/id").asString();
         assertThat(get("explain/messages/" + messageId).toString())
-            .contains(json("'topic':'picture','qos':" + qos), json("'outcome':'denied'"), why);
+            .contains(json("'topic':'picture','qos':" + qos), json("'outcome':'denied'"), reason);
       }
     }
   }
@@ -124,7 +125,7 @@ class DevicesApiTest {
   @Test
   void each_size_limit_names_its_setting() {
     relais.restart("listeners.0.payload-bytes=1KiB");
-    var own = relais.closing(new Clients(relais));
+    var newClients = relais.closing(new Clients(relais));
     Map<String, byte[]> packets =
         Map.of(
             "The payload has 1025 bytes, the limit is 1024 (listeners[].payload-bytes)",
@@ -135,15 +136,17 @@ class DevicesApiTest {
             new Bytes().u8(0x82).variable(300_000).toArray());
 
     packets.forEach(
-        (why, packet) ->
+        (reason, packet) ->
             assertThat(
-                    own.connected(MQTT_5)
+                    newClients
+                        .connected(MQTT_5)
                         .send(packet)
                         .expect(Packet.Disconnect.class)
                         .properties()
                         .string(Property.REASON_STRING))
-                .isEqualTo(why));
-    own.open(MQTT_5)
+                .isEqualTo(reason));
+    newClients
+        .open(MQTT_5)
         .send(new Bytes().u8(0x10).variable(300_000).toArray())
         .send("00 04 4D 51 54 54 05 02 00 00 00 00 01 61")
         .expectRefused(ReasonCode.PACKET_TOO_LARGE);
@@ -190,7 +193,7 @@ class DevicesApiTest {
     Packet.Connack answer =
         clients
             .open(ProtocolVersion.MQTT_5)
-            .sendConnect("spy", how -> how)
+            .sendConnect("spy", options -> options)
             .expect(Packet.Connack.class);
 
     assertThat(answer.properties().string(Property.REASON_STRING)).doesNotContain("rule");

@@ -36,9 +36,9 @@ class DropsApiTest {
   }
 
   private long count(String reason) {
-    for (JsonNode one : api.get("/api/v1/drops/reasons").is(200).get("items")) {
-      if (one.get("reason").stringValue().equals(reason)) {
-        return one.get("count").longValue();
+    for (JsonNode item : api.get("/api/v1/drops/reasons").is(200).get("items")) {
+      if (item.get("reason").stringValue().equals(reason)) {
+        return item.get("count").longValue();
       }
     }
     throw new AssertionError("no reason " + reason);
@@ -99,7 +99,7 @@ class DropsApiTest {
   void a_drop_on_a_loop_is_recorded_and_told_as_an_event() {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe("$events/message/dropped", 0);
     MqttSocket small = clients.open(MQTT_5);
-    small.connect("small", how -> how.property(Property.MAXIMUM_PACKET_SIZE, 100L));
+    small.connect("small", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 100L));
     small.subscribe("a/\"b\"", 0);
 
     clients.connected(MQTT_5).publish("a/\"b\"", "x".repeat(200), 0);

@@ -19,13 +19,13 @@ class EntryTrialsTest {
 
   @Test
   void a_running_bridge_keeps_its_connection_and_lends_no_password_to_a_draft() {
-    try (var far = EmbeddedRelais.start();
-        Api farApi = Api.ready(far)) {
-      farApi
+    try (var remote = EmbeddedRelais.start();
+        Api remoteApi = Api.ready(remote)) {
+      remoteApi
           .post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'anns password'}"))
           .is(201);
-      String url = "mqtt://127.0.0.1:" + far.tcp().getPort();
-      try (var near =
+      String url = "mqtt://127.0.0.1:" + remote.tcp().getPort();
+      try (var local =
               EmbeddedRelais.start(
                   "bridges.b.url=" + url,
                   "bridges.b.topics.0.filter=a",
@@ -35,10 +35,10 @@ class EntryTrialsTest {
                   "bridges.wrong.url=" + url,
                   "bridges.wrong.topics.0.filter=a",
                   "bridges.wrong.username=ann");
-          Api api = Api.ready(near)) {
+          Api api = Api.ready(local)) {
         await().until(() -> api.get("/api/v1/bridges").body().contains("\"connected\":true"));
         JsonNode since =
-            farApi.get("/api/v1/clients/fixed").is(200).content().findValue("connectedAt");
+            remoteApi.get("/api/v1/clients/fixed").is(200).content().findValue("connectedAt");
         String draft = "'url': '" + url + "', 'client-id': 'fixed', 'topics': [{'filter': 'a'}]";
 
         assertThat(api.post("/api/v1/bridges/b/test", "").text("detail"))
@@ -51,7 +51,7 @@ class EntryTrialsTest {
             .contains("refused the connection");
 
         assertThat(
-                farApi
+                remoteApi
                     .get("/api/v1/clients/fixed")
                     .is(200)
                     .content()
@@ -89,8 +89,10 @@ class EntryTrialsTest {
 
       assertThat(refused)
           .allSatisfy(
-              one ->
-                  assertThat(one.is(400).body()).contains("cannot include").doesNotContain("hush"));
+              response ->
+                  assertThat(response.is(400).body())
+                      .contains("cannot include")
+                      .doesNotContain("hush"));
       test(
               api,
               "webhooks",

@@ -25,8 +25,8 @@ class ExplainApiTest {
   private final Clients clients = relais.clients();
   private final Api api = Api.ready(relais);
 
-  private Api.Answer explain(String what, String body) {
-    return api.post("/api/v1/explain/" + what, json(body)).is(200);
+  private Api.Answer explain(String action, String body) {
+    return api.post("/api/v1/explain/" + action, json(body)).is(200);
   }
 
   private static List<String> steps(Api.Answer explanation) {
@@ -77,14 +77,14 @@ class ExplainApiTest {
     alone.suback(Properties.NONE, new Packet.Subscription("b", 1, true, false, 0));
 
     Api.Answer secret = explain("publish", "{'topic': 'a/secret', 'qos': 1}");
-    Api.Answer own = explain("publish", "{'topic': 'b', 'qos': 1, 'clientId': 'alone'}");
+    Api.Answer noLocal = explain("publish", "{'topic': 'b', 'qos': 1, 'clientId': 'alone'}");
     alone.publish("a/secret", "x", 1).publish("b", "x", 1).publish("a/open", "x", 1);
 
     assertThat(secret.text("outcome")).isEqualTo("dropped");
     assertThat(steps(secret)).endsWith("deliver denied");
     assertThat(secret.body()).contains("not sent to 'curious', subscription 'a/+'");
-    assertThat(own.text("outcome")).isEqualTo("dropped");
-    assertThat(own.body()).contains("No Local");
+    assertThat(noLocal.text("outcome")).isEqualTo("dropped");
+    assertThat(noLocal.body()).contains("No Local");
     assertThat(explain("publish", "{'topic': 'b', 'clientId': 'curious'}").text("outcome"))
         .isEqualTo("delivered");
     assertThat(curious.receive().topic()).isEqualTo("a/open");
@@ -113,7 +113,7 @@ class ExplainApiTest {
     api.put("/api/v1/authorization/rules", json(rules + "]")).is(204);
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("c1", how -> how.username("ann").password("anns password"));
+    client.connect("c1", options -> options.username("ann").password("anns password"));
 
     for (String topic : topics) {
       client.sendPublish(topic, "x", 1, 1);
@@ -126,14 +126,15 @@ class ExplainApiTest {
               .isError();
       client.unsubscribe(topic);
 
-      String who = "'clientId': 'c1', 'username': 'ann'";
+      String identity = "'clientId': 'c1', 'username': 'ann'";
       String publishing =
-          explain("publish", "{'topic': '%s', 'qos': 1, %s}".formatted(topic, who)).text("outcome");
+          explain("publish", "{'topic': '%s', 'qos': 1, %s}".formatted(topic, identity))
+              .text("outcome");
       String connected =
           explain("publish", "{'topic': '%s', 'qos': 1, 'clientId': 'c1'}".formatted(topic))
               .text("outcome");
       String subscribing =
-          explain("subscribe", "{'filter': '%s', 'qos': 1, %s}".formatted(topic, who))
+          explain("subscribe", "{'filter': '%s', 'qos': 1, %s}".formatted(topic, identity))
               .text("outcome");
       assertThat(!publishing.equals("denied"))
           .as("publish %s by %s", topic, rules)
@@ -167,8 +168,8 @@ class ExplainApiTest {
 
     assertThat(here.text("outcome")).isEqualTo("allowed");
     assertThat(away.text("outcome")).isEqualTo("denied");
-    for (Api.Answer each : List.of(here, away)) {
-      assertThat(each.body())
+    for (Api.Answer explanation : List.of(here, away)) {
+      assertThat(explanation.body())
           .contains("only clients on this machine may read $SYS and $events")
           .doesNotContain("then it is denied");
     }
@@ -182,16 +183,16 @@ class ExplainApiTest {
             json("[{'effect': 'allow', 'action': 'connect', 'clientId': '%u'}]"))
         .is(204);
 
-    Api.Answer own = explain("connect", "{'username': 'ann', 'clientId': 'ann'}");
+    Api.Answer ownId = explain("connect", "{'username': 'ann', 'clientId': 'ann'}");
     Api.Answer others = explain("connect", "{'username': 'ann', 'clientId': 'press-7'}");
     Api.Answer none = explain("connect", "{'username': 'ann'}");
     MqttSocket ann = clients.open(MQTT_5);
-    ann.connect("ann", how -> how.username("ann").password("anns password"));
+    ann.connect("ann", options -> options.username("ann").password("anns password"));
     MqttSocket thief = clients.open(MQTT_5);
-    thief.sendConnect("press-7", how -> how.username("ann").password("anns password"));
+    thief.sendConnect("press-7", options -> options.username("ann").password("anns password"));
 
-    assertThat(own.text("outcome")).isEqualTo("allowed");
-    assertThat(own.body()).contains("rule 1 of 1 decides");
+    assertThat(ownId.text("outcome")).isEqualTo("allowed");
+    assertThat(ownId.body()).contains("rule 1 of 1 decides");
     assertThat(others.text("outcome")).isEqualTo("denied");
     assertThat(others.body()).contains("no rule matches, so this is denied");
     assertThat(none.text("outcome")).isEqualTo("denied");

@@ -33,7 +33,8 @@ class FromGitTest {
 
   private static MqttSocket connect(EmbeddedRelais node, String user) {
     return node.clients()
-        .connected(MQTT_5, how -> how.id("same").username(user).password("secret of " + user));
+        .connected(
+            MQTT_5, options -> options.id("same").username(user).password("secret of " + user));
   }
 
   @Test
@@ -47,7 +48,7 @@ class FromGitTest {
     Files.writeString(site.resolve("bob.password"), "secret of bob\n");
     try (var cluster = new LoopbackCluster(Files.createDirectory(folder.resolve("data")))) {
 
-      String said =
+      String output =
           Script.run(
               folder,
               cluster.node("n2"),
@@ -66,7 +67,7 @@ class FromGitTest {
           """
                   .formatted(KEY));
 
-      assertThat(said)
+      assertThat(output)
           .containsSubsequence(
               "add users ann",
               "Applied.",
@@ -109,7 +110,7 @@ class FromGitTest {
           .node("n3")
           .clients()
           .open(MQTT_5)
-          .sendConnect("late", how -> how.username("ann").password("secret of ann"))
+          .sendConnect("late", options -> options.username("ann").password("secret of ann"))
           .expectRefused(ReasonCode.NOT_AUTHORIZED);
       cluster.api("n3").post("/api/v1/tenants/acme/release", "").is(409);
       connect(cluster.node("n1"), "ann").publishRetained("status", "up", 1);

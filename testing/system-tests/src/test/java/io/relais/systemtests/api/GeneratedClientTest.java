@@ -25,7 +25,7 @@ class GeneratedClientTest {
                 "store=disk", "telemetry.rules.r.filter=r", "data=" + folder.resolve("data"));
         Api api = Api.ready(node)) {
       Files.writeString(folder.resolve("openapi.json"), api.get("/api/v1/openapi.json").body());
-      String said =
+      String output =
           Script.run(
               folder,
               node,
@@ -46,7 +46,7 @@ class GeneratedClientTest {
                       Commands.inRepository("target/openapi-generator-cli-7.27.0.jar"),
                       python));
 
-      assertThat(said)
+      assertThat(output)
           .contains("b'PK' b'PAR1'", "http://127.0.0.1:18083 1", "['measurement', 'var_field']");
     }
   }

@@ -26,9 +26,9 @@ class HostileApiTest {
     return socket;
   }
 
-  private String head(String method, String path, String more) {
+  private String head(String method, String path, String extraHeaders) {
     return "%s %s HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\n%s\r\n"
-        .formatted(method, path, api.token(), more);
+        .formatted(method, path, api.token(), extraHeaders);
   }
 
   @Test
@@ -60,7 +60,8 @@ class HostileApiTest {
 
       String answer = read(socket);
 
-      assertThat(answer).matches(said -> said.isEmpty() || said.startsWith("HTTP/1.1 413"));
+      assertThat(answer)
+          .matches(response -> response.isEmpty() || response.startsWith("HTTP/1.1 413"));
     }
     api.get("/api/v1/nodes").is(200);
   }
@@ -143,17 +144,17 @@ class HostileApiTest {
 
   @Test
   void metrics_and_health_need_no_token_here_and_metrics_do_behind_a_proxy() {
-    Api nobody = api.as(null);
+    Api anonymous = api.as(null);
 
-    assertThat(nobody.get("/metrics").is(200).body()).contains("relais_publish_received_total");
-    assertThat(nobody.get("/metrics").body().lines().filter(line -> !line.startsWith("#")))
+    assertThat(anonymous.get("/metrics").is(200).body()).contains("relais_publish_received_total");
+    assertThat(anonymous.get("/metrics").body().lines().filter(line -> !line.startsWith("#")))
         .allMatch(line -> line.startsWith("relais_"));
-    nobody.send("GET", "/metrics", null, "X-Forwarded-For", "10.0.0.1").is(401);
+    anonymous.send("GET", "/metrics", null, "X-Forwarded-For", "10.0.0.1").is(401);
     api.send("GET", "/metrics", null, "X-Forwarded-For", "10.0.0.1").is(200);
-    nobody.get("/health/live").is(200);
-    nobody.get("/health/ready").is(200);
-    nobody.get("/").is(200);
-    nobody.get("/nothing").is(404);
-    nobody.post("/health/live", "{}").is(405);
+    anonymous.get("/health/live").is(200);
+    anonymous.get("/health/ready").is(200);
+    anonymous.get("/").is(200);
+    anonymous.get("/nothing").is(404);
+    anonymous.post("/health/live", "{}").is(405);
   }
 }

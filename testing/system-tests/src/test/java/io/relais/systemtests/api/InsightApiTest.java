@@ -55,14 +55,14 @@ class InsightApiTest {
 
   private MqttSocket subscriber(ProtocolVersion version, String id, boolean persistent) {
     MqttSocket client = clients.open(version);
-    client.connect(id, how -> persistent ? how.persistent() : how);
+    client.connect(id, options -> persistent ? options.persistent() : options);
     return client.subscribe("plant/#", 1);
   }
 
   // ---- slow subscribers
 
   private static boolean isTold(List<JsonNode> items, String clientId) {
-    return items.stream().anyMatch(one -> one.get("clientId").stringValue().equals(clientId));
+    return items.stream().anyMatch(item -> item.get("clientId").stringValue().equals(clientId));
   }
 
   @ParameterizedTest
@@ -84,14 +84,14 @@ class InsightApiTest {
               return isTold(items(SLOW), "slow");
             });
 
-    JsonNode told =
+    JsonNode entry =
         items(SLOW).stream()
-            .filter(one -> one.get("clientId").stringValue().equals("slow"))
+            .filter(item -> item.get("clientId").stringValue().equals("slow"))
             .findFirst()
             .orElseThrow();
-    assertThat(told.get("latencyMillis").longValue()).isGreaterThanOrEqualTo(30);
-    assertThat(told.get("topic").stringValue()).isEqualTo("plant/1");
-    assertThat(told.get("inFlightMessages").intValue()).isGreaterThan(1);
+    assertThat(entry.get("latencyMillis").longValue()).isGreaterThanOrEqualTo(30);
+    assertThat(entry.get("topic").stringValue()).isEqualTo("plant/1");
+    assertThat(entry.get("inFlightMessages").intValue()).isGreaterThan(1);
     api.delete(SLOW).is(204);
     assertThat(items(SLOW)).isEmpty();
     slow.sendPuback(first);
@@ -104,10 +104,12 @@ class InsightApiTest {
   void those_for_whom_most_comes_to_wait_are_told_by_growth(boolean persistent) {
     List<String> ids = List.of("a", "b", "c", "d");
     for (String id : ids) {
-      MqttSocket one = clients.open(MQTT_5);
-      one.connect(
-          id, how -> (persistent ? how.persistent() : how).property(Property.RECEIVE_MAXIMUM, 1));
-      one.subscribe("to/" + id + "/#", 1);
+      MqttSocket client = clients.open(MQTT_5);
+      client.connect(
+          id,
+          options ->
+              (persistent ? options.persistent() : options).property(Property.RECEIVE_MAXIMUM, 1));
+      client.subscribe("to/" + id + "/#", 1);
     }
     MqttSocket publisher = clients.connected(MQTT_5);
     for (int i = 0; i < ids.size(); i++) {
@@ -121,7 +123,7 @@ class InsightApiTest {
         .until(
             () ->
                 items(SLOW + "?by=growth").stream()
-                    .mapToLong(one -> one.get("queuedMessages").longValue())
+                    .mapToLong(item -> item.get("queuedMessages").longValue())
                     .boxed()
                     .toList()
                     .equals(List.of(4L, 3L, 2L)));
@@ -137,7 +139,7 @@ class InsightApiTest {
   void what_a_full_queue_dropped_is_not_told_as_waiting() {
     restart("metrics.slow-subscribers.threshold=30ms", "limits.queue-messages=20");
     MqttSocket slow = clients.open(MQTT_5);
-    slow.connect("slow", how -> how.persistent().property(Property.RECEIVE_MAXIMUM, 5));
+    slow.connect("slow", options -> options.persistent().property(Property.RECEIVE_MAXIMUM, 5));
     slow.subscribe("plant/#", 1);
     MqttSocket publisher = clients.connected(MQTT_5);
     for (int i = 0; i < 100; i++) {
@@ -146,11 +148,11 @@ class InsightApiTest {
 
     await().atMost(TIMEOUT).until(() -> isTold(items(SLOW + "?by=growth"), "slow"));
 
-    JsonNode told = items(SLOW + "?by=growth").getFirst();
-    assertThat(told.get("queuedMessages").longValue()).isEqualTo(15);
-    assertThat(told.get("queueGrowth").longValue()).isEqualTo(15);
-    assertThat(told.get("inFlightMessages").intValue()).isEqualTo(5);
-    assertThat(told.get("queuedMessages"))
+    JsonNode entry = items(SLOW + "?by=growth").getFirst();
+    assertThat(entry.get("queuedMessages").longValue()).isEqualTo(15);
+    assertThat(entry.get("queueGrowth").longValue()).isEqualTo(15);
+    assertThat(entry.get("inFlightMessages").intValue()).isEqualTo(5);
+    assertThat(entry.get("queuedMessages"))
         .isEqualTo(api.get("/api/v1/clients/slow").is(200).get("queuedMessages"));
   }
 
@@ -172,14 +174,14 @@ class InsightApiTest {
 
   private JsonNode counts(String filter) {
     return items(COUNTS).stream()
-        .filter(one -> one.get("filter").stringValue().equals(filter))
+        .filter(item -> item.get("filter").stringValue().equals(filter))
         .findFirst()
         .orElseThrow();
   }
 
   private static List<Long> numbers(JsonNode list) {
     List<Long> found = new ArrayList<>();
-    list.forEach(one -> found.add(one.longValue()));
+    list.forEach(number -> found.add(number.longValue()));
     return found;
   }
 
@@ -209,9 +211,9 @@ class InsightApiTest {
     assertThat(all.get("bytesIn").longValue()).isEqualTo(9);
     assertThat(all.get("bytesOut").longValue()).isEqualTo(36);
     assertThat(all.get("messagesDropped").longValue()).isZero();
-    JsonNode one = counts("plant/1");
-    assertThat(numbers(one.get("in"))).containsExactly(1L, 1L, 0L);
-    assertThat(one.get("messagesOut").longValue()).isEqualTo(8);
+    JsonNode singleTopic = counts("plant/1");
+    assertThat(numbers(singleTopic.get("in"))).containsExactly(1L, 1L, 0L);
+    assertThat(singleTopic.get("messagesOut").longValue()).isEqualTo(8);
     await()
         .atMost(TIMEOUT)
         .until(() -> counts("plant/+").get("messagesInPerSecond").doubleValue() > 0);
@@ -226,21 +228,21 @@ class InsightApiTest {
   @Test
   void what_queues_hold_counts_when_it_is_sent_and_what_is_dropped_counts_too() {
     api.post(COUNTS, json("{'filter': 'plant/1'}")).is(201);
-    MqttSocket away = subscriber(MQTT_5, "away", true);
-    away.disconnect();
+    MqttSocket offline = subscriber(MQTT_5, "away", true);
+    offline.disconnect();
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publish("plant/1", "kept", 1);
     long before = counts("plant/1").get("messagesOut").longValue();
-    MqttSocket back = clients.open(MQTT_5);
-    back.connect("away", Connecting::persistent);
-    back.receive();
+    MqttSocket reconnected = clients.open(MQTT_5);
+    reconnected.connect("away", Connecting::persistent);
+    reconnected.receive();
     MqttSocket small = clients.open(MQTT_5);
-    small.connect("small", how -> how.property(Property.MAXIMUM_PACKET_SIZE, 20L));
+    small.connect("small", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 20L));
     small.subscribe("plant/#", 0);
 
     publisher.publish("plant/1", "more than fits into so little", 0);
 
-    back.receive();
+    reconnected.receive();
     await().atMost(TIMEOUT).until(() -> counts("plant/1").get("messagesDropped").longValue() == 1);
     assertThat(before).isZero();
     assertThat(numbers(counts("plant/1").get("out"))).containsExactly(1L, 1L, 0L);
@@ -266,7 +268,7 @@ class InsightApiTest {
     assertThat(counts("b/#").get("messagesIn").longValue()).isEqualTo(1);
     assertThat(counts("a").get("messagesIn").longValue()).isZero();
     assertThat(items("/api/v1/audit"))
-        .extracting(one -> one.get("action").stringValue())
+        .extracting(entry -> entry.get("action").stringValue())
         .contains("POST /api/v1/topic-metrics");
   }
 
@@ -293,7 +295,7 @@ class InsightApiTest {
     String cursor = "";
     for (int pages = 0; pages < 10; pages++) {
       Api.Answer page = api.get("/api/v1/topics?limit=2" + cursor).is(200);
-      page.get("items").forEach(one -> seen.add(told(one)));
+      page.get("items").forEach(item -> seen.add(told(item)));
       if (page.get("next").isNull()) {
         break;
       }
@@ -317,15 +319,15 @@ class InsightApiTest {
     subscriber(MQTT_5, "transient", false);
     clients.connected(MQTT_5).publish("plant/1", "waits", 1);
 
-    List<JsonNode> away = items("/api/v1/sessions?connected=false");
+    List<JsonNode> offline = items("/api/v1/sessions?connected=false");
 
-    assertThat(away)
-        .extracting(one -> one.get("clientId").stringValue())
+    assertThat(offline)
+        .extracting(session -> session.get("clientId").stringValue())
         .containsExactly("away-1", "away-2");
-    assertThat(away.getFirst().get("queuedMessages").intValue()).isEqualTo(1);
-    assertThat(away.getFirst().get("subscriptions").intValue()).isEqualTo(1);
+    assertThat(offline.getFirst().get("queuedMessages").intValue()).isEqualTo(1);
+    assertThat(offline.getFirst().get("subscriptions").intValue()).isEqualTo(1);
     assertThat(items("/api/v1/sessions?connected=true"))
-        .extracting(one -> one.get("clientId").stringValue())
+        .extracting(session -> session.get("clientId").stringValue())
         .containsExactly("here");
     assertThat(items("/api/v1/sessions")).hasSize(3);
     assertThat(items("/api/v1/sessions?filter=WAY-2")).hasSize(1);
@@ -349,10 +351,10 @@ class InsightApiTest {
         .isBetween(Instant.now().plusSeconds(500), Instant.now().plusSeconds(700));
     assertThat(items("/api/v1/delayed?cursor=" + page.text("next")))
         .singleElement()
-        .satisfies(one -> assertThat(one.get("topic").stringValue()).isEqualTo("plant/2"));
-    String one = "/api/v1/delayed/" + first.get("id").stringValue();
-    api.delete(one).is(204);
-    api.delete(one).is(404);
+        .satisfies(message -> assertThat(message.get("topic").stringValue()).isEqualTo("plant/2"));
+    String messagePath = "/api/v1/delayed/" + first.get("id").stringValue();
+    api.delete(messagePath).is(204);
+    api.delete(messagePath).is(404);
     api.delete("/api/v1/delayed/x").is(404);
     assertThat(items("/api/v1/delayed")).hasSize(2);
   }
@@ -361,7 +363,7 @@ class InsightApiTest {
   @ValueSource(booleans = {false, true})
   void what_is_in_flight_is_listed_with_what_it_waits_for(boolean persistent) {
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("c/1", how -> persistent ? how.persistent() : how);
+    client.connect("c/1", options -> persistent ? options.persistent() : options);
     client.subscribe("plant/#", 2);
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publish("plant/1", "x", 1);
@@ -375,10 +377,10 @@ class InsightApiTest {
     List<JsonNode> both = items(path);
 
     assertThat(both)
-        .extracting(one -> one.get("state").stringValue())
+        .extracting(message -> message.get("state").stringValue())
         .containsExactly("sent", "released");
     assertThat(both)
-        .extracting(one -> one.get("packetId").intValue())
+        .extracting(message -> message.get("packetId").intValue())
         .containsExactly(first, second);
     assertThat(both.getFirst().get("qos").intValue()).isEqualTo(1);
     assertThat(both.getFirst().get("topic").stringValue()).isEqualTo("plant/1");

@@ -42,41 +42,45 @@ class KeyScopesTest {
 
   @Test
   void a_bounded_key_may_do_what_its_scopes_and_its_role_name() {
-    Api.Answer made = key("operator", "['publish:write', 'clients:read']").is(201);
-    Api with = api.as(made.text("key"));
+    Api.Answer created = key("operator", "['publish:write', 'clients:read']").is(201);
+    Api keyClient = api.as(created.text("key"));
 
-    with.get("/api/v1/clients").is(200);
-    with.get("/api/v1/clients/nobody").is(404);
-    with.post("/api/v1/publish", json("{'topic': 'a'}")).is(200);
-    Api.Answer refused = with.get("/api/v1/retained").is(403);
+    keyClient.get("/api/v1/clients").is(200);
+    keyClient.get("/api/v1/clients/nobody").is(404);
+    keyClient.post("/api/v1/publish", json("{'topic': 'a'}")).is(200);
+    Api.Answer refused = keyClient.get("/api/v1/retained").is(403);
     assertThat(refused.text("detail"))
         .contains("needs the scope retained:read")
         .contains("key k has clients:read, publish:write");
-    assertThat(with.delete("/api/v1/clients/nobody").is(403).text("detail"))
+    assertThat(keyClient.delete("/api/v1/clients/nobody").is(403).text("detail"))
         .contains("clients:write");
-    assertThat(with.post("/api/v1/explain/connect", "{}").is(403).text("detail"))
+    assertThat(keyClient.post("/api/v1/explain/connect", "{}").is(403).text("detail"))
         .contains("explain:read");
-    with.get("/api/v1/audit").is(403);
-    with.get("/api/v1/nowhere").is(404);
+    keyClient.get("/api/v1/audit").is(403);
+    keyClient.get("/api/v1/nowhere").is(404);
     assertThat(api.get(KEYS).get("items").get(0).get("scopes")).hasSize(2);
   }
 
   @Test
   void a_key_without_scopes_goes_by_its_role_alone() {
-    Api.Answer made = api.post(KEYS, json("{'name': 'k', 'role': 'viewer'}")).is(201);
+    Api.Answer created = api.post(KEYS, json("{'name': 'k', 'role': 'viewer'}")).is(201);
 
-    assertThat(made.get("scopes").isNull()).isTrue();
-    api.as(made.text("key")).get("/api/v1/retained").is(200);
+    assertThat(created.get("scopes").isNull()).isTrue();
+    api.as(created.text("key")).get("/api/v1/retained").is(200);
   }
 
   @Test
   void a_bounded_key_makes_no_key_that_may_more() {
-    Api with = api.as(key("administrator", "['keys:write', 'users:read']").is(201).text("key"));
+    Api keyClient =
+        api.as(key("administrator", "['keys:write', 'users:read']").is(201).text("key"));
 
-    with.post(KEYS, json("{'name': 'x', 'role': 'viewer'}")).isWrongAt("scopes");
-    with.post(KEYS, json("{'name': 'x', 'role': 'administrator', 'scopes': ['users:write']}"))
+    keyClient.post(KEYS, json("{'name': 'x', 'role': 'viewer'}")).isWrongAt("scopes");
+    keyClient
+        .post(KEYS, json("{'name': 'x', 'role': 'administrator', 'scopes': ['users:write']}"))
         .isWrongAt("scopes[0]");
-    with.post(KEYS, json("{'name': 'x', 'role': 'operator', 'scopes': ['users:read']}")).is(201);
+    keyClient
+        .post(KEYS, json("{'name': 'x', 'role': 'operator', 'scopes': ['users:read']}"))
+        .is(201);
   }
 
   @ParameterizedTest
@@ -145,12 +149,12 @@ class KeyScopesTest {
 
   @Test
   void a_stream_ends_when_its_key_is_removed() throws InterruptedException {
-    Api.Answer made = key("operator", "['subscribe:read']").is(201);
+    Api.Answer created = key("operator", "['subscribe:read']").is(201);
     api.post("/api/v1/publish", json("{'topic': 'a', 'retain': true, 'payload': 'x'}")).is(200);
-    BlockingQueue<String> events = listen(made.text("key"));
+    BlockingQueue<String> events = listen(created.text("key"));
     assertThat(next(events)).isEqualTo("message");
 
-    api.delete(KEYS + "/" + made.text("id")).is(204);
+    api.delete(KEYS + "/" + created.text("id")).is(204);
 
     assertThat(List.of(next(events), next(events))).containsExactly("end", "closed");
   }
@@ -167,9 +171,9 @@ class KeyScopesTest {
         api.post(KEYS, json("{'name': 'e', 'role': 'operator', 'expiresAt': '" + soon + "'}"))
             .is(201)
             .text("key");
-    BlockingQueue<String> ofRemoved = listen(removed.text("key"), path);
-    BlockingQueue<String> ofSession = listen(session, path);
-    BlockingQueue<String> ofExpiring = listen(expiring, path);
+    BlockingQueue<String> removedKeyEvents = listen(removed.text("key"), path);
+    BlockingQueue<String> sessionEvents = listen(session, path);
+    BlockingQueue<String> expiringKeyEvents = listen(expiring, path);
     MqttSocket client = clients.open(MQTT_5);
     client.connect("c");
     Awaitility.await()
@@ -177,13 +181,15 @@ class KeyScopesTest {
         .until(
             () -> {
               client.sendPing();
-              return Stream.of(ofRemoved, ofSession, ofExpiring).noneMatch(Queue::isEmpty);
+              return Stream.of(removedKeyEvents, sessionEvents, expiringKeyEvents)
+                  .noneMatch(Queue::isEmpty);
             });
 
     api.delete(KEYS + "/" + removed.text("id")).is(204);
     api.as(session).delete("/api/v1/session").is(204);
 
-    for (BlockingQueue<String> events : List.of(ofRemoved, ofSession, ofExpiring)) {
+    for (BlockingQueue<String> events :
+        List.of(removedKeyEvents, sessionEvents, expiringKeyEvents)) {
       assertThat(untilClosed(events)).endsWith("end", "closed");
     }
   }
@@ -200,15 +206,16 @@ class KeyScopesTest {
     String second =
         api.post("/api/v1/session", Api.signIn("op", "a password")).is(200).text("token");
     api.post("/api/v1/publish", json("{'topic': 'a', 'retain': true, 'payload': 'x'}")).is(200);
-    BlockingQueue<String> ofFirst = listen(first);
-    BlockingQueue<String> ofSecond = listen(second);
-    assertThat(List.of(next(ofFirst), next(ofSecond))).containsExactly("message", "message");
+    BlockingQueue<String> firstEvents = listen(first);
+    BlockingQueue<String> secondEvents = listen(second);
+    assertThat(List.of(next(firstEvents), next(secondEvents)))
+        .containsExactly("message", "message");
 
     api.as(first).delete("/api/v1/session").is(204);
-    assertThat(next(ofFirst)).isEqualTo("end");
-    assertThat(ofSecond).isEmpty();
+    assertThat(next(firstEvents)).isEqualTo("end");
+    assertThat(secondEvents).isEmpty();
     api.put("/api/v1/accounts/op", json("{'role': 'viewer'}")).is(204);
 
-    assertThat(next(ofSecond)).isEqualTo("end");
+    assertThat(next(secondEvents)).isEqualTo("end");
   }
 }

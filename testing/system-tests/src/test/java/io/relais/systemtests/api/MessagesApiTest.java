@@ -41,28 +41,30 @@ class MessagesApiTest {
     MqttSocket persistent = clients.open(MQTT_5);
     persistent.connect(clients.id(), Connecting::persistent);
     persistent.subscribe("t/+", 1);
-    MqttSocket away = clients.open(MQTT_5);
-    String awayId = clients.id();
-    away.connect(awayId, Connecting::persistent);
-    away.subscribe("t/1", 1).disconnect();
+    MqttSocket offline = clients.open(MQTT_5);
+    String offlineId = clients.id();
+    offline.connect(offlineId, Connecting::persistent);
+    offline.subscribe("t/1", 1).disconnect();
     clients.connected(MQTT_5).subscribe("$share/g/t/1", 1);
     clients.connected(MQTT_5).subscribe("$share/g/t/1", 1);
 
-    Api.Answer said = api.post(PUBLISH, json("{'topic': 't/1', 'payload': 'é', 'qos': 1}")).is(200);
+    Api.Answer response =
+        api.post(PUBLISH, json("{'topic': 't/1', 'payload': 'é', 'qos': 1}")).is(200);
 
-    assertThat(said.get("matched").intValue()).isEqualTo(4);
-    assertThat(said.text("acknowledged")).isEqualTo("received"); // in memory
+    assertThat(response.get("matched").intValue()).isEqualTo(4);
+    assertThat(response.text("acknowledged")).isEqualTo("received"); // in memory
     assertThat(text(plain.receive())).isEqualTo("é");
     assertThat(text(persistent.receive())).isEqualTo("é");
-    assertThat(api.get("/api/v1/clients/" + awayId).get("queuedMessages").intValue()).isEqualTo(1);
+    assertThat(api.get("/api/v1/clients/" + offlineId).get("queuedMessages").intValue())
+        .isEqualTo(1);
     Awaitility.await().until(() -> relais.count(Counter.PUBLISH_SENT) == 3); // one member too
   }
 
   @Test
   void what_has_no_subscriber_is_said_so() {
-    Api.Answer said = api.post(PUBLISH, json("{'topic': 'nobody', 'payload': 'x'}")).is(200);
+    Api.Answer response = api.post(PUBLISH, json("{'topic': 'nobody', 'payload': 'x'}")).is(200);
 
-    assertThat(said.get("matched").intValue()).isZero();
+    assertThat(response.get("matched").intValue()).isZero();
   }
 
   @Test
@@ -177,11 +179,11 @@ class MessagesApiTest {
                     assertThat(e).as("the end of the stream").isNotNull();
                   }
                 });
-    JsonNode kept = next(events);
-    assertThat(kept.get("topic").stringValue()).isEqualTo("s/old");
-    assertThat(kept.get("retain").booleanValue()).isTrue();
+    JsonNode retained = next(events);
+    assertThat(retained.get("topic").stringValue()).isEqualTo("s/old");
+    assertThat(retained.get("retain").booleanValue()).isTrue();
 
-    assertThat(kept.get("clientId").isNull()).isTrue();
+    assertThat(retained.get("clientId").isNull()).isTrue();
     MqttSocket publisher = clients.open(MQTT_5);
     publisher.connect("press-7");
     publisher.publish("other", "no", 1);

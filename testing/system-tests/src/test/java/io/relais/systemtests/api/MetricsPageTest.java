@@ -101,10 +101,13 @@ class MetricsPageTest {
         .matcher(scraped)
         .results()
         .map(
-            one ->
+            match ->
                 "| `%s` | %s | %s | %s |\n"
                     .formatted(
-                        one.group(1), one.group(3), one.group(2), labels(one.group(1), scraped)))
+                        match.group(1),
+                        match.group(3),
+                        match.group(2),
+                        labels(match.group(1), scraped)))
         .sorted()
         .collect(Collectors.joining("", HEAD, ""));
   }

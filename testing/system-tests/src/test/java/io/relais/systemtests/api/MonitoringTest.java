@@ -41,17 +41,17 @@ class MonitoringTest {
 
   private String promtool(Path input, String... arguments)
       throws IOException, InterruptedException {
-    Path said = folder.resolve("said");
+    Path outputFile = folder.resolve("said");
     List<String> command = new java.util.ArrayList<>(List.of("promtool"));
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command)
             .redirectInput(input.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(said.toFile())
+            .redirectOutput(outputFile.toFile())
             .start();
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    String output = Files.readString(said);
+    String output = Files.readString(outputFile);
     assertThat(process.exitValue()).as(output).isZero();
     return output;
   }
@@ -68,16 +68,16 @@ class MonitoringTest {
 
   @Test
   void each_metric_that_rules_and_dashboard_ask_for_is_there() throws IOException {
-    Set<String> there = new HashSet<>();
-    metrics().lines().filter(line -> !line.startsWith("#")).forEach(line -> names(line, there));
-    Set<String> asked = new HashSet<>();
-    names(Files.readString(MONITORING.resolve("prometheus-alerts.yml"), UTF_8), asked);
+    Set<String> exported = new HashSet<>();
+    metrics().lines().filter(line -> !line.startsWith("#")).forEach(line -> names(line, exported));
+    Set<String> referenced = new HashSet<>();
+    names(Files.readString(MONITORING.resolve("prometheus-alerts.yml"), UTF_8), referenced);
     String dashboard = Files.readString(MONITORING.resolve("grafana-dashboard.json"), UTF_8);
-    names(dashboard, asked);
+    names(dashboard, referenced);
     JsonNode panels = Json.MAPPER.readTree(dashboard).get("panels");
 
-    assertThat(asked).hasSizeGreaterThan(15);
-    assertThat(there).containsAll(asked);
+    assertThat(referenced).hasSizeGreaterThan(15);
+    assertThat(exported).containsAll(referenced);
     assertThat(panels).hasSize(10);
     Set<Integer> ids = new HashSet<>();
     for (JsonNode panel : panels) {

@@ -38,7 +38,7 @@ class MqttRelayTest {
       throws IOException {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
     MqttSocket client = open(relais, api, headers);
-    client.connect("page", how -> how.username("ann").password("anns password"));
+    client.connect("page", options -> options.username("ann").password("anns password"));
     return client;
   }
 
@@ -95,7 +95,7 @@ class MqttRelayTest {
     try (var relais = EmbeddedRelais.start("listeners.1.allow-anonymous=true");
         Api api = Api.ready(relais)) {
       open(relais, api, ORIGIN)
-          .sendConnect("page", how -> how)
+          .sendConnect("page", options -> options)
           .expectRefused(ReasonCode.NOT_AUTHORIZED);
     }
   }

@@ -103,7 +103,7 @@ class OpenApiTest {
       api.send("PATCH", "/api/v1/configuration", json("{'changes': {'log.level': 'info'}}"))
           .is(200);
       JsonNode document = api.as(null).get("/api/v1/openapi.json").is(200).content();
-      Set<String> calls = new TreeSet<>();
+      Set<String> endpoints = new TreeSet<>();
       document
           .get("paths")
           .properties()
@@ -111,9 +111,9 @@ class OpenApiTest {
               path ->
                   path.getValue()
                       .propertyNames()
-                      .forEach(method -> calls.add(method + " " + path.getKey())));
+                      .forEach(method -> endpoints.add(method + " " + path.getKey())));
 
-      assertThat(calls).containsAll(PROMISED);
+      assertThat(endpoints).containsAll(PROMISED);
       api.send(
               "PATCH",
               "/api/v1/configuration",
@@ -146,11 +146,11 @@ class OpenApiTest {
       await()
           .atMost(Duration.ofSeconds(60))
           .until(() -> api.get("/api/v1/discovery/devices").get("items").size() == 1);
-      List<String> wrong = new ArrayList<>();
+      List<String> mismatches = new ArrayList<>();
       int checked = 0;
-      for (String call : calls) {
-        String path = call.substring(call.indexOf(' ') + 1);
-        if (!call.startsWith("get ")) {
+      for (String endpoint : endpoints) {
+        String path = endpoint.substring(endpoint.indexOf(' ') + 1);
+        if (!endpoint.startsWith("get ")) {
           continue;
         }
         JsonNode schema =
@@ -161,7 +161,7 @@ class OpenApiTest {
             || !schema.has("$ref") && !schema.has("properties") && !schema.has("items")) {
           continue; // a stream, a file, or this document
         }
-        String asked =
+        String requestPath =
             path.replace("{clientId}", "c")
                 .replace("{name}", "t")
                 .replace("{id}", messageId)
@@ -169,11 +169,11 @@ class OpenApiTest {
                 .replace("{number}", "1")
                 .replace("{device}", "homie:t")
                 .replace("history/query", "history/query?measurement=t&field=value");
-        Api.Answer answer = (path.endsWith("/wall") ? wall : api).get(asked).is(200);
-        check(document, schema, answer.content(), path, wrong);
+        Api.Answer answer = (path.endsWith("/wall") ? wall : api).get(requestPath).is(200);
+        check(document, schema, answer.content(), path, mismatches);
         checked++;
       }
-      assertThat(wrong).isEmpty();
+      assertThat(mismatches).isEmpty();
       assertThat(checked).isGreaterThanOrEqualTo(10);
     }
   }
@@ -203,22 +203,22 @@ class OpenApiTest {
 
   /// A value against a schema, as far as these documents go.
   private static void check(
-      JsonNode document, JsonNode schema, JsonNode value, String at, List<String> wrong) {
-    JsonNode meant = schema;
+      JsonNode document, JsonNode schema, JsonNode value, String at, List<String> mismatches) {
+    JsonNode resolved = schema;
     if (schema.has("$ref")) {
-      meant = document.at(schema.get("$ref").stringValue().substring(1));
+      resolved = document.at(schema.get("$ref").stringValue().substring(1));
     }
-    if (!meant.has("type")) {
+    if (!resolved.has("type")) {
       return; // anything
     }
     Set<String> types = new TreeSet<>();
-    JsonNode type = meant.get("type");
+    JsonNode type = resolved.get("type");
     if (type.isString()) {
       types.add(type.stringValue());
     } else {
-      type.forEach(one -> types.add(one.stringValue()));
+      type.forEach(typeName -> types.add(typeName.stringValue()));
     }
-    String is =
+    String actualType =
         value.isNull()
             ? "null"
             : value.isString()
@@ -228,31 +228,31 @@ class OpenApiTest {
                     : value.isIntegralNumber()
                         ? "integer"
                         : value.isNumber() ? "number" : value.isArray() ? "array" : "object";
-    if (!types.contains(is)) {
-      wrong.add(at + " is " + is + " and should be " + types);
+    if (!types.contains(actualType)) {
+      mismatches.add(at + " is " + actualType + " and should be " + types);
       return;
     }
-    if (is.equals("array")) {
-      for (JsonNode one : value) {
-        check(document, meant.get("items"), one, at + "[]", wrong);
+    if (actualType.equals("array")) {
+      for (JsonNode element : value) {
+        check(document, resolved.get("items"), element, at + "[]", mismatches);
       }
     }
-    if (is.equals("object")) {
-      JsonNode known = meant.path("properties");
-      JsonNode each = meant.path("additionalProperties");
+    if (actualType.equals("object")) {
+      JsonNode known = resolved.path("properties");
+      JsonNode additionalSchema = resolved.path("additionalProperties");
       for (String name : value.propertyNames()) {
-        if (each.isObject()) {
-          check(document, each, value.get(name), at + "." + name, wrong);
+        if (additionalSchema.isObject()) {
+          check(document, additionalSchema, value.get(name), at + "." + name, mismatches);
         } else if (!known.has(name)) {
-          wrong.add(at + "." + name + " is not in the document");
+          mismatches.add(at + "." + name + " is not in the document");
         } else {
-          check(document, known.get(name), value.get(name), at + "." + name, wrong);
+          check(document, known.get(name), value.get(name), at + "." + name, mismatches);
         }
       }
-      if (meant.has("required")) {
-        for (JsonNode name : meant.get("required")) {
+      if (resolved.has("required")) {
+        for (JsonNode name : resolved.get("required")) {
           if (!value.has(name.stringValue())) {
-            wrong.add(at + "." + name + " is missing");
+            mismatches.add(at + "." + name + " is missing");
           }
         }
       }

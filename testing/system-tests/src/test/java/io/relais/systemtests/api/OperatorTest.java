@@ -49,10 +49,10 @@ class OperatorTest {
     int port = ServerProcess.freePort();
     try (RelaisProcess relais = RelaisProcess.start(file, "admin.bind=127.0.0.1:" + port);
         Clients clients = new Clients(relais);
-        Api anybody = new Api(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        Api anonymous = new Api(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         Api api =
-            anybody.as(
-                anybody
+            anonymous.as(
+                anonymous
                     .post("/api/v1/session", Api.signIn("admin", "public"))
                     .is(200)
                     .text("token"))) {
@@ -70,7 +70,7 @@ class OperatorTest {
       assertThat(api.get("/api/v1/authorization/rules").body()).isEqualTo(rules);
       api.put("/api/v1/authorization/rules", rules).is(204);
       MqttSocket ann = clients.open(MQTT_5);
-      ann.connect("pump", how -> how.username("ann").password("her password"));
+      ann.connect("pump", options -> options.username("ann").password("her password"));
       ann.sendPublish("public/a", "x", 1, 7);
       assertThat(ann.expect(Packet.Puback.class).reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
       api.delete("/api/v1/users/ann").is(204);
@@ -89,7 +89,7 @@ class OperatorTest {
 
   @Test
   void alarms_name_the_client_and_the_certificate() throws IOException, GeneralSecurityException {
-    CertificateAuthority.Issued own =
+    CertificateAuthority.Issued certificate =
         CertificateAuthority.create("Our CA", Duration.ofDays(3)).issueNode("n1");
     try (EmbeddedRelais relais =
             EmbeddedRelais.start(
@@ -100,12 +100,13 @@ class OperatorTest {
                 "listeners.2.bind=127.0.0.1:0",
                 "listeners.2.transport=tls",
                 "listeners.2.tls.certificate="
-                    + Files.writeString(folder.resolve("crt"), own.certificatePem()),
-                "listeners.2.tls.key=" + Files.writeString(folder.resolve("key"), own.keyPem()));
+                    + Files.writeString(folder.resolve("crt"), certificate.certificatePem()),
+                "listeners.2.tls.key="
+                    + Files.writeString(folder.resolve("key"), certificate.keyPem()));
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
       MqttSocket sleeper = clients.open(MQTT_3_1_1);
-      sleeper.connect("sleeper", how -> how.persistent());
+      sleeper.connect("sleeper", options -> options.persistent());
       sleeper.subscribe("t", 1).close();
       // The first check sets the start of the minute.
       await().until(() -> api.get("/api/v1/alarms").body().contains("certificate-expires"));
@@ -121,7 +122,7 @@ class OperatorTest {
       for (int i = 0; i < 70; i++) {
         clients
             .open(MQTT_5)
-            .sendConnect("guesser", how -> how.username("ann").password("wrong"))
+            .sendConnect("guesser", options -> options.username("ann").password("wrong"))
             .expect(Packet.Connack.class);
       }
 

@@ -77,9 +77,9 @@ class PulseApiTest {
   void the_snapshot_has_how_long_syncs_and_acks_took_of_late(@TempDir Path data) {
     relais.restart("store=disk", "data=" + data);
     api = Api.ready(relais);
-    MqttSocket away = clients.open(MQTT_5);
-    away.connect("away", how -> how.persistent());
-    away.subscribe("a", 1).disconnect();
+    MqttSocket offline = clients.open(MQTT_5);
+    offline.connect("away", options -> options.persistent());
+    offline.subscribe("a", 1).disconnect();
 
     MqttSocket publisher = clients.connected(MQTT_5);
     await()
@@ -167,9 +167,9 @@ class PulseApiTest {
     assertThat(alarms("/history"))
         .singleElement()
         .satisfies(
-            one -> {
-              assertThat(one.get("name").stringValue()).isEqualTo("connections-high");
-              assertThat(one.get("clearedAt").isNull()).isFalse();
+            alarm -> {
+              assertThat(alarm.get("name").stringValue()).isEqualTo("connections-high");
+              assertThat(alarm.get("clearedAt").isNull()).isFalse();
             });
   }
 
@@ -221,12 +221,12 @@ class PulseApiTest {
       clients.connected(MQTT_5).publish("a", "abc", 0);
 
       Post refused = posts.poll(30, TimeUnit.SECONDS);
-      Post taken = posts.poll(30, TimeUnit.SECONDS);
+      Post accepted = posts.poll(30, TimeUnit.SECONDS);
 
       assertThat(refused).isNotNull();
-      assertThat(taken).isNotNull();
-      assertThat(taken.authorization()).isEqualTo("Bearer of tests");
-      JsonNode all = taken.content().at("/resourceMetrics/0");
+      assertThat(accepted).isNotNull();
+      assertThat(accepted.authorization()).isEqualTo("Bearer of tests");
+      JsonNode all = accepted.content().at("/resourceMetrics/0");
       assertThat(all.at("/resource/attributes/0/value/stringValue").stringValue())
           .isEqualTo("relais");
       JsonNode received = metric(all, "relais.publish.received");

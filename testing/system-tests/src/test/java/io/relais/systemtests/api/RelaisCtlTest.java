@@ -138,13 +138,15 @@ class RelaisCtlTest {
   void a_fleet_gets_generated_passwords_as_a_table() throws IOException {
     var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
 
-    Ran made = ctl(key, "users", "generate", "--count", "3000", "pump-").done();
+    Ran generated = ctl(key, "users", "generate", "--count", "3000", "pump-").done();
     Ran partly = ctl(key, "users", "generate", "pump-0001", "hall \"A\", left");
 
-    List<String> lines = made.out().lines().toList();
+    List<String> lines = generated.out().lines().toList();
     assertThat(lines).hasSize(3_001).startsWith("username,password");
     String password = lines.getLast().replace("pump-3000,", "");
-    clients.open(MQTT_5).connect("pump", how -> how.username("pump-3000").password(password));
+    clients
+        .open(MQTT_5)
+        .connect("pump", options -> options.username("pump-3000").password(password));
     assertThat(partly.code()).isOne();
     assertThat(partly.out()).matches("username,password\n\"hall \"\"A\"\", left\",\\w+");
     assertThat(partly.err()).contains("pump-0001: already exists");
@@ -296,7 +298,7 @@ class RelaisCtlTest {
     MqttSocket client = clients.open(MQTT_5);
     client.connect("press-7");
 
-    Ran ran =
+    Ran result =
         ctl(
             Map.of("RELAIS_KEY", key.text("key")),
             out -> {
@@ -314,9 +316,10 @@ class RelaisCtlTest {
             "press-7",
             "--follow");
 
-    assertThat(ran.code()).isEqualTo(1);
-    assertThat(ran.out()).contains("PINGREQ");
-    assertThat(ran.err()).contains("The node ended the stream: the token or API key has expired");
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(result.out()).contains("PINGREQ");
+    assertThat(result.err())
+        .contains("The node ended the stream: the token or API key has expired");
     api.close();
   }
 

@@ -26,7 +26,7 @@ class ReloadTest {
     Path file = Files.writeString(folder.resolve("relais.yaml"), "limits: {topic-alias: 5}\n");
     try (RelaisProcess relais = RelaisProcess.start(file);
         Clients clients = new Clients(relais)) {
-      MqttSocket there = clients.connected(MQTT_5);
+      MqttSocket client = clients.connected(MQTT_5);
 
       Files.writeString(file, "limits:\n  topic-alias: 70000\n");
       hangUp(relais);
@@ -38,7 +38,7 @@ class ReloadTest {
 
       assertThat(unchanged).isEqualTo(5);
       assertThat(topicAliases(clients)).isEqualTo(6);
-      there.publish("a", "still there", 1);
+      client.publish("a", "still there", 1);
     }
   }
 

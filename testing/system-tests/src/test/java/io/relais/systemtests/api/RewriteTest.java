@@ -82,10 +82,10 @@ class RewriteTest {
     publisher.send(new Packet.Publish(false, 0, false, "", 0, second, payload));
 
     for (MqttSocket subscriber : subscribers) {
-      Packet.Publish one = subscriber.receive();
-      assertThat(one.topic()).isEqualTo("new/a");
+      Packet.Publish message = subscriber.receive();
+      assertThat(message.topic()).isEqualTo("new/a");
       boolean v5 = subscriber.version() == MQTT_5;
-      assertThat(one.properties().string(Property.CONTENT_TYPE))
+      assertThat(message.properties().string(Property.CONTENT_TYPE))
           .isEqualTo(v5 ? "text/plain" : null);
       assertThat(subscriber.receive().topic()).isEqualTo("new/a");
     }
@@ -118,7 +118,7 @@ class RewriteTest {
     rules(rule("publish", "old/#", "^old/(.*)", "new/$1"));
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe("new/will", 0);
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("w", how -> how.will("old/will", "gone", 1, false));
+    client.connect("w", options -> options.will("old/will", "gone", 1, false));
     client.publishRetained("old/kept", "r", 1);
 
     client.cut();

@@ -223,12 +223,15 @@ class RightsTest {
 
   /// With a new key, which has all scopes if none are given.
   private Api key(String role, String... scopes) {
-    String of = scopes.length == 0 ? "" : ", 'scopes': ['" + String.join("', '", scopes) + "']";
+    String scopesField =
+        scopes.length == 0 ? "" : ", 'scopes': ['" + String.join("', '", scopes) + "']";
     return keys.computeIfAbsent(
-        role + of,
+        role + scopesField,
         _ ->
             api.as(
-                api.post(PATH + "keys", json("{'name': 'k', 'role': '" + role + "'" + of + "}"))
+                api.post(
+                        PATH + "keys",
+                        json("{'name': 'k', 'role': '" + role + "'" + scopesField + "}"))
                     .is(201)
                     .text("key")));
   }
@@ -237,50 +240,52 @@ class RightsTest {
   void each_call_asks_for_its_role_and_its_scope() {
     List<String> calls = CALLS.lines().toList();
     String[] scopes =
-        calls.stream().map(one -> one.split(" \\| ", -1)[2]).distinct().toArray(String[]::new);
+        calls.stream().map(line -> line.split(" \\| ", -1)[2]).distinct().toArray(String[]::new);
     Api reads = key("administrator", ending(scopes, ":read"));
     Api writes = key("administrator", ending(scopes, ":write"));
-    Api nobody = api.as(null);
-    keys.put("nobody", nobody);
-    List<String> wrong = new ArrayList<>();
+    Api anonymous = api.as(null);
+    keys.put("nobody", anonymous);
+    List<String> mismatches = new ArrayList<>();
 
     for (String line : calls) {
       String[] row = line.split(" \\| ", -1);
       Map<Api, Integer> expected = new HashMap<>();
-      expected.put(nobody, 401);
-      int least = ROLES.indexOf(row[1]);
-      ROLES.forEach(role -> expected.put(key(role), ROLES.indexOf(role) < least ? 403 : 400));
+      expected.put(anonymous, 401);
+      int minRoleIndex = ROLES.indexOf(row[1]);
+      ROLES.forEach(
+          role -> expected.put(key(role), ROLES.indexOf(role) < minRoleIndex ? 403 : 400));
       expected.put(reads, row[2].endsWith(":read") ? 400 : 403);
       expected.put(writes, row[2].endsWith(":write") ? 400 : 403);
       String[] call = row[0].split(" ", -1);
       // A parameter that no call has is found after all rights were, and before anything is done.
       String path = PATH + call[1].replaceAll("[{]\\w+}", "1") + "?none=1";
       expected.forEach(
-          (who, status) -> {
-            Api.Answer answer = who.send(call[0], path, null);
+          (caller, status) -> {
+            Api.Answer answer = caller.send(call[0], path, null);
             if (answer.status() != status) {
-              wrong.add(line + ": " + answer.status() + ", not " + status + ": " + answer.body());
+              mismatches.add(
+                  line + ": " + answer.status() + ", not " + status + ": " + answer.body());
             }
           });
     }
 
-    assertThat(wrong).isEmpty();
+    assertThat(mismatches).isEmpty();
     assertThat(calls).containsExactlyInAnyOrderElementsOf(told());
   }
 
   private static String[] ending(String[] scopes, String end) {
-    return Arrays.stream(scopes).filter(one -> one.endsWith(end)).toArray(String[]::new);
+    return Arrays.stream(scopes).filter(scope -> scope.endsWith(end)).toArray(String[]::new);
   }
 
   /// What the document says of each call.
   private List<String> told() {
-    List<String> told = new ArrayList<>();
+    List<String> endpoints = new ArrayList<>();
     for (var path : api.get(PATH + "openapi.json").get("paths").properties()) {
       for (var call : path.getValue().properties()) {
         JsonNode security = call.getValue().get("security");
         if (!security.isEmpty()) {
           JsonNode scope = security.get(0).get("bearer").get(0);
-          told.add(
+          endpoints.add(
               "%s %s | %s | %s"
                   .formatted(
                       call.getKey().toUpperCase(Locale.ROOT),
@@ -293,7 +298,7 @@ class RightsTest {
         }
       }
     }
-    return told;
+    return endpoints;
   }
 
   @ParameterizedTest
@@ -314,13 +319,13 @@ class RightsTest {
       })
   void a_key_for_the_configuration_changes_limits_and_nothing_that_gives_it_more(
       String key, String value) {
-    Api bounded = key("administrator", "configuration:write", "configuration:read");
+    Api scoped = key("administrator", "configuration:write", "configuration:read");
     String change = json("{'changes': {'" + key + "': " + value + "}}");
 
-    Api.Answer refused = bounded.send("PATCH", PATH + "configuration?dryRun=true", change);
+    Api.Answer refused = scoped.send("PATCH", PATH + "configuration?dryRun=true", change);
 
     assertThat(refused.is(403).text("detail")).contains(key);
-    bounded
+    scoped
         .send(
             "PATCH",
             PATH + "configuration?dryRun=true",
@@ -330,28 +335,28 @@ class RightsTest {
 
   @Test
   void a_key_for_the_configuration_neither_takes_back_nor_restores_what_it_may_not_set() {
-    Api bounded = key("administrator", "configuration:write", "configuration:read");
+    Api scoped = key("administrator", "configuration:write", "configuration:read");
     change(api, "{'log.level': 'warn'}").is(200);
     change(api, "{'log.level': null}").is(200);
     int newest =
-        change(bounded, "{'limits.queue-messages': 5000}").is(200).get("revision").intValue();
+        change(scoped, "{'limits.queue-messages': 5000}").is(200).get("revision").intValue();
 
     change(api, "{'log.level': 'warn'}").is(200);
 
-    change(bounded, "{'log.level': null}").is(403);
-    revert(bounded, newest).is(403);
-    revert(bounded, 0).is(403);
+    change(scoped, "{'log.level': null}").is(403);
+    revert(scoped, newest).is(403);
+    revert(scoped, 0).is(403);
     revert(api, newest).is(200);
-    revert(bounded, newest - 2).is(403);
-    revert(bounded, newest - 1).is(200);
+    revert(scoped, newest - 2).is(403);
+    revert(scoped, newest - 1).is(200);
   }
 
-  private static Api.Answer change(Api who, String changes) {
-    return who.send("PATCH", PATH + "configuration", json("{'changes': " + changes + "}"));
+  private static Api.Answer change(Api caller, String changes) {
+    return caller.send("PATCH", PATH + "configuration", json("{'changes': " + changes + "}"));
   }
 
-  private static Api.Answer revert(Api who, int revision) {
-    return who.post(PATH + "configuration/revisions/" + revision + "/revert", "");
+  private static Api.Answer revert(Api caller, int revision) {
+    return caller.post(PATH + "configuration/revisions/" + revision + "/revert", "");
   }
 
   @Test
@@ -367,23 +372,23 @@ class RightsTest {
                             + "}"))
                 .text("key"));
     keys.put("ending", ending);
-    String made = "{'name': 'x', 'role': 'administrator', 'scopes': ['keys:write']%s}";
-    ending.post(PATH + "keys", json(made.formatted(""))).isWrongAt("expiresAt");
+    String template = "{'name': 'x', 'role': 'administrator', 'scopes': ['keys:write']%s}";
+    ending.post(PATH + "keys", json(template.formatted(""))).isWrongAt("expiresAt");
     ending
-        .post(PATH + "keys", json(made.formatted(", 'expiresAt': '2099-01-01T00:00:01Z'")))
+        .post(PATH + "keys", json(template.formatted(", 'expiresAt': '2099-01-01T00:00:01Z'")))
         .isWrongAt("expiresAt");
-    ending.post(PATH + "keys", json(made.formatted(", " + ends))).is(201);
+    ending.post(PATH + "keys", json(template.formatted(", " + ends))).is(201);
   }
 
   @Test
   void who_may_not_listen_records_no_payloads() {
-    Api bounded = key("operator", "traces:write", "clients:read");
+    Api scoped = key("operator", "traces:write", "clients:read");
     String trace = "{'name': 't', 'clientId': 'c', 'payloadBytes': %d}";
 
-    Api.Answer refused = bounded.post(PATH + "traces", json(trace.formatted(1)));
+    Api.Answer refused = scoped.post(PATH + "traces", json(trace.formatted(1)));
 
     assertThat(refused.is(403).text("detail")).contains("subscribe:read");
-    assertThat(bounded.get(PATH + "clients/c/timeline/live?payloadBytes=1").is(403).text("detail"))
+    assertThat(scoped.get(PATH + "clients/c/timeline/live?payloadBytes=1").is(403).text("detail"))
         .contains("subscribe:read");
     key("operator", "traces:write", "subscribe:read")
         .post(PATH + "traces", json(trace.formatted(1)))
@@ -395,12 +400,12 @@ class RightsTest {
     String url =
         "https://auth.example.invalid/services/" + SECRET + "/" + SECRET + "?key=" + SECRET;
     String change = "{'changes': {'authentication.http.url': '" + url + "'}}";
-    Api.Answer made = api.send("PATCH", PATH + "configuration", json(change)).is(200);
-    String revision = "configuration/revisions/" + made.get("revision").asInt();
+    Api.Answer changed = api.send("PATCH", PATH + "configuration", json(change)).is(200);
+    String revision = "configuration/revisions/" + changed.get("revision").asInt();
     Api operator = key("operator");
-    Api bounded = key("administrator", "configuration:read", "audit:read", "webhooks:read");
+    Api scoped = key("administrator", "configuration:read", "audit:read", "webhooks:read");
 
-    assertThat(made.body())
+    assertThat(changed.body())
         .contains("https://auth.example.invalid/services/...")
         .doesNotContain(SECRET);
     for (String path :
@@ -408,9 +413,9 @@ class RightsTest {
       assertThat(operator.get(PATH + path).is(200).body())
           .contains("example.invalid/services/...")
           .doesNotContain(SECRET);
-      assertThat(bounded.get(PATH + path).is(200).body()).doesNotContain(SECRET);
+      assertThat(scoped.get(PATH + path).is(200).body()).doesNotContain(SECRET);
     }
-    assertThat(bounded.get(PATH + "audit").is(200).body()).doesNotContain(SECRET);
+    assertThat(scoped.get(PATH + "audit").is(200).body()).doesNotContain(SECRET);
     assertThat(api.get(PATH + revision).is(200).body()).doesNotContain(SECRET);
     assertThat(api.get(PATH + "webhooks").is(200).body()).doesNotContain(SECRET);
     assertThat(api.get("/metrics").is(200).body()).doesNotContain(SECRET);
@@ -457,7 +462,7 @@ class RightsTest {
                 json(old.formatted(SECRET, SECRET, SECRET))))
         .join();
 
-    Api.Answer told = api.get(PATH + "configuration/revisions/500").is(200);
+    Api.Answer oldRevision = api.get(PATH + "configuration/revisions/500").is(200);
     int next = change(api, "{'limits.topic-alias': 8}").is(200).get("revision").asInt();
     assertThat(api.get(PATH + "configuration/revisions/" + next).body())
         .contains("webhooks")
@@ -466,11 +471,11 @@ class RightsTest {
       assertThat(api.get(PATH + path).is(200).body()).as(path).doesNotContain(SECRET);
     }
     revert(api, 0).is(200);
-    int made = revert(api, 500).is(200).get("revision").asInt();
+    int restoredRevision = revert(api, 500).is(200).get("revision").asInt();
 
-    assertThat(told.body()).contains("https://a.example/b/...").doesNotContain(SECRET);
+    assertThat(oldRevision.body()).contains("https://a.example/b/...").doesNotContain(SECRET);
     assertThat(api.get(PATH + "configuration/revisions").body()).doesNotContain(SECRET);
-    assertThat(api.get(PATH + "configuration/revisions/" + made).body())
+    assertThat(api.get(PATH + "configuration/revisions/" + restoredRevision).body())
         .contains("webhooks")
         .doesNotContain(SECRET);
     revert(api, 0).is(200);

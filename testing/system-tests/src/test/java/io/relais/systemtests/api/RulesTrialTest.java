@@ -30,21 +30,21 @@ class RulesTrialTest {
   }
 
   /// `publish c1 a/b allow->deny null->0`
-  private static List<String> changes(Api.Answer tried) {
-    List<String> told = new ArrayList<>();
-    for (JsonNode one : tried.get("changes")) {
-      told.add(
+  private static List<String> changes(Api.Answer trial) {
+    List<String> descriptions = new ArrayList<>();
+    for (JsonNode change : trial.get("changes")) {
+      descriptions.add(
           "%s %s %s %s->%s %s->%s"
               .formatted(
-                  one.get("action").stringValue(),
-                  one.get("clientId").stringValue(),
-                  one.get("topic").stringValue(),
-                  one.get("before").stringValue(),
-                  one.get("after").stringValue(),
-                  one.get("ruleBefore"),
-                  one.get("rule")));
+                  change.get("action").stringValue(),
+                  change.get("clientId").stringValue(),
+                  change.get("topic").stringValue(),
+                  change.get("before").stringValue(),
+                  change.get("after").stringValue(),
+                  change.get("ruleBefore"),
+                  change.get("rule")));
     }
-    return told;
+    return descriptions;
   }
 
   private MqttSocket connected(String id) {
@@ -62,21 +62,21 @@ class RulesTrialTest {
     press.publish("plant/7/state", "x", 1);
     press.publish("plant/7/state", "y", 1);
 
-    Api.Answer tried =
+    Api.Answer trial =
         tried(
             "[{'effect': 'deny', 'action': 'publish', 'filter': 'plant/#'},"
                 + " {'effect': 'deny', 'action': 'subscribe', 'filter': 'plant/7/secret'},"
                 + " {'effect': 'allow', 'filter': 'plant/#'}, {'effect': 'allow', 'filter':"
                 + " 'other'}]");
 
-    assertThat(changes(tried))
+    assertThat(changes(trial))
         .containsExactly(
             "publish press plant/7/state allow->deny null->0",
             "subscribe away $share/g/plant/# allow->part null->1",
             "subscribe here office allow->deny null->null");
-    assertThat(tried.get("checkedSubscriptions").intValue()).isEqualTo(3);
-    assertThat(tried.get("checkedPublishes").intValue()).isEqualTo(3);
-    assertThat(tried.get("truncated").booleanValue()).isFalse();
+    assertThat(trial.get("checkedSubscriptions").intValue()).isEqualTo(3);
+    assertThat(trial.get("checkedPublishes").intValue()).isEqualTo(3);
+    assertThat(trial.get("truncated").booleanValue()).isFalse();
     assertThat(api.get(RULES).content()).as("nothing is set").isEmpty();
     press.publish("plant/7/state", "z", 1);
     assertThat(api.get("/api/v1/audit").body()).doesNotContain("rules/try");
@@ -86,17 +86,17 @@ class RulesTrialTest {
   void who_published_is_known_when_it_is_gone() {
     api.post("/api/v1/users", Api.signIn("ann", "anns password")).is(201);
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("once", how -> how.username("ann").password("anns password"));
+    client.connect("once", options -> options.username("ann").password("anns password"));
     client.publish("a", "x", 1);
     client.disconnect();
 
-    Api.Answer tried =
+    Api.Answer trial =
         tried(
             "[{'effect': 'deny', 'filter': 'a', 'username': 'ann'}, {'effect': 'allow', 'filter':"
                 + " '#'}]");
 
-    assertThat(changes(tried)).containsExactly("publish once a allow->deny null->0");
-    assertThat(tried.get("changes").get(0).get("username").stringValue()).isEqualTo("ann");
+    assertThat(changes(trial)).containsExactly("publish once a allow->deny null->0");
+    assertThat(trial.get("changes").get(0).get("username").stringValue()).isEqualTo("ann");
   }
 
   @Test
@@ -104,9 +104,9 @@ class RulesTrialTest {
     connected("press");
     connected("thief");
 
-    Api.Answer tried = tried("[{'effect': 'allow', 'action': 'connect', 'clientId': 'press'}]");
+    Api.Answer trial = tried("[{'effect': 'allow', 'action': 'connect', 'clientId': 'press'}]");
 
-    assertThat(changes(tried)).containsExactly("connect thief  allow->deny null->null");
+    assertThat(changes(trial)).containsExactly("connect thief  allow->deny null->null");
   }
 
   @Test
@@ -114,10 +114,10 @@ class RulesTrialTest {
     connected("here").subscribe("plant/+", 1);
     api.put(RULES, json("[{'effect': 'allow', 'filter': 'plant/#'}]")).is(204);
 
-    Api.Answer tried =
+    Api.Answer trial =
         tried("[{'effect': 'allow', 'filter': 'plant/#'}, {'effect': 'deny', 'filter': '#'}]");
 
-    assertThat(changes(tried)).isEmpty();
+    assertThat(changes(trial)).isEmpty();
   }
 
   @Test
@@ -127,10 +127,10 @@ class RulesTrialTest {
       client.subscribe("t/" + i, 0);
     }
 
-    Api.Answer tried = tried("[{'effect': 'deny', 'filter': '#'}]");
+    Api.Answer trial = tried("[{'effect': 'deny', 'filter': '#'}]");
 
-    assertThat(tried.get("changes")).hasSize(500);
-    assertThat(tried.get("truncated").booleanValue()).isTrue();
+    assertThat(trial.get("changes")).hasSize(500);
+    assertThat(trial.get("truncated").booleanValue()).isTrue();
   }
 
   @Test
@@ -172,41 +172,44 @@ class RulesTrialTest {
     String before = random(random);
     String after = random(random);
     api.put(RULES, json(before)).is(204);
-    List<String> could = able(topics);
+    List<String> accessBefore = able(topics);
 
-    List<String> told = new ArrayList<>();
+    List<String> predicted = new ArrayList<>();
     for (String change : changes(tried(after))) {
-      String asked = change.replaceAll(" [^ ]+$", "").replace(" c1 ", " ").replace("part", "allow");
-      if (!asked.endsWith("allow->allow")) {
-        told.add(asked);
+      String normalized =
+          change.replaceAll(" [^ ]+$", "").replace(" c1 ", " ").replace("part", "allow");
+      if (!normalized.endsWith("allow->allow")) {
+        predicted.add(normalized);
       }
     }
     api.put(RULES, json(after)).is(204);
-    List<String> can = able(topics);
+    List<String> accessAfter = able(topics);
 
     List<String> changed = new ArrayList<>();
-    for (int i = 0; i < could.size(); i++) {
-      if (!could.get(i).equals(can.get(i))) {
-        String[] now = can.get(i).split(" ", -1);
-        changed.add(could.get(i) + "->" + now[now.length - 1]);
+    for (int i = 0; i < accessBefore.size(); i++) {
+      if (!accessBefore.get(i).equals(accessAfter.get(i))) {
+        String[] now = accessAfter.get(i).split(" ", -1);
+        changed.add(accessBefore.get(i) + "->" + now[now.length - 1]);
       }
     }
-    assertThat(told).as("%s, then %s", before, after).containsExactlyInAnyOrderElementsOf(changed);
+    assertThat(predicted)
+        .as("%s, then %s", before, after)
+        .containsExactlyInAnyOrderElementsOf(changed);
   }
 
   /// The answer of explain; [ExplainApiTest] shows that it is what the broker does.
   private List<String> able(String... topics) {
-    List<String> able = new ArrayList<>();
+    List<String> verdicts = new ArrayList<>();
     for (String topic : topics) {
-      able.add("publish " + topic + " " + explained("publish", "topic", topic));
-      able.add("subscribe " + topic + " " + explained("subscribe", "filter", topic));
+      verdicts.add("publish " + topic + " " + explained("publish", "topic", topic));
+      verdicts.add("subscribe " + topic + " " + explained("subscribe", "filter", topic));
     }
-    return able;
+    return verdicts;
   }
 
-  private String explained(String what, String field, String value) {
-    String asked = "{'%s': '%s', 'qos': 1, 'clientId': 'c1'}".formatted(field, value);
-    String outcome = api.post("/api/v1/explain/" + what, json(asked)).is(200).text("outcome");
+  private String explained(String action, String field, String value) {
+    String body = "{'%s': '%s', 'qos': 1, 'clientId': 'c1'}".formatted(field, value);
+    String outcome = api.post("/api/v1/explain/" + action, json(body)).is(200).text("outcome");
     return outcome.equals("denied") ? "deny" : "allow";
   }
 }

@@ -122,7 +122,7 @@ class SecretsTest {
   void a_backup_has_no_secret_and_is_whole_with_the_key_or_a_passphrase() throws IOException {
     Api api;
     Path plain;
-    Path whole;
+    Path withPassphrase;
     try (var relais = start("data")) {
       api = Api.ready(relais);
       addChannels(api);
@@ -151,9 +151,9 @@ class SecretsTest {
             .doesNotContain("right-token", "planted");
       }
       plain = backUp(relais, api, null);
-      whole = backUp(relais, api, PASSPHRASE);
+      withPassphrase = backUp(relais, api, PASSPHRASE);
     }
-    assertThat(contents(plain) + contents(whole))
+    assertThat(contents(plain) + contents(withPassphrase))
         .contains("phone")
         .doesNotContain("right-token", "planted", "private-path", key("data"));
 
@@ -193,11 +193,16 @@ class SecretsTest {
               "bridges.up.password",
               "webhooks.w.url",
               "webhooks.w.headers.Key.value");
-      Path typed = Files.writeString(folder.resolve("passphrase"), "another passphrase");
-      assertThat(restore(program, whole, "with", "--passphrase-file=" + typed).output())
+      Path passphraseFile = Files.writeString(folder.resolve("passphrase"), "another passphrase");
+      assertThat(
+              restore(program, withPassphrase, "with", "--passphrase-file=" + passphraseFile)
+                  .output())
           .contains("passphrase is wrong");
-      Files.writeString(typed, "four words or more\r\n");
-      assertThat(restore(program, whole, "with", "--passphrase-file=" + typed).code()).isZero();
+      Files.writeString(passphraseFile, "four words or more\r\n");
+      assertThat(
+              restore(program, withPassphrase, "with", "--passphrase-file=" + passphraseFile)
+                  .code())
+          .isZero();
       assertThat(
               restore(program, plain, "copied", "--key-file=" + folder.resolve("data/secret.key"))
                   .output())
@@ -209,15 +214,16 @@ class SecretsTest {
     assertThat(List.of(key("with"), key("copied"))).containsOnly(key("data"));
 
     try (var relais = start("without")) {
-      Api again = api.on(relais);
+      Api restartedApi = api.on(relais);
       soon(
           () ->
-              assertThat(again.get("/api/v1/alarms").body())
+              assertThat(restartedApi.get("/api/v1/alarms").body())
                   .contains("secrets-missing", "channel phone", "bridges.up.password"));
-      assertThat(again.post("/api/v1/sinks/db/test", "").text("detail")).contains("lacks the key");
-      soon(() -> assertThat(again.get("/api/v1/bridges").body()).contains("lacks the key"));
-      setSink(again, "right-token");
-      assertThat(sinkWorks(again)).isTrue();
+      assertThat(restartedApi.post("/api/v1/sinks/db/test", "").text("detail"))
+          .contains("lacks the key");
+      soon(() -> assertThat(restartedApi.get("/api/v1/bridges").body()).contains("lacks the key"));
+      setSink(restartedApi, "right-token");
+      assertThat(sinkWorks(restartedApi)).isTrue();
     }
     try (var relais = start("without", "secrets.key=" + key("data"))) {
       assertThat(api.on(relais).get("/api/v1/store/secrets").get("missing")).isEmpty();
@@ -245,22 +251,22 @@ class SecretsTest {
           .forEach(change -> relais.administration().submit(change).join());
     }
     try (var relais = start("data")) {
-      Api again = api.on(relais);
-      again.delete("/api/v1/channels/old").is(204);
+      Api restartedApi = api.on(relais);
+      restartedApi.delete("/api/v1/channels/old").is(204);
       var documents = relais.administration().store().documents();
       soon(() -> assertThat(documents.get("channels", "phone")).doesNotContain("right-token"));
       String oldKey = Json.MAPPER.readTree(documents.get("secrets", "key")).get("key").asString();
-      StoreFiles.restore(backUp(relais, again, null), folder.resolve("copy"));
+      StoreFiles.restore(backUp(relais, restartedApi, null), folder.resolve("copy"));
 
-      change(again, "'secrets.key-in-backups': false");
+      change(restartedApi, "'secrets.key-in-backups': false");
 
       soon(
           () ->
-              assertThat(again.get("/api/v1/store/secrets").get("keyInBackups").asBoolean())
+              assertThat(restartedApi.get("/api/v1/store/secrets").get("keyInBackups").asBoolean())
                   .isFalse());
-      assertThat(contents(backUp(relais, again, null)))
+      assertThat(contents(backUp(relais, restartedApi, null)))
           .doesNotContain("right-token", "PLANTED", oldKey);
-      assertThat(channelWorks(again)).isTrue();
+      assertThat(channelWorks(restartedApi)).isTrue();
     }
     try (var relais = start("copy")) {
       assertThat(channelWorks(api.on(relais))).isTrue();

@@ -42,17 +42,18 @@ class SignInTest {
       Api.Answer first = api.post(SESSION, signIn("admin", "public")).is(200);
       assertThat(first.get("passwordChangeRequired").booleanValue()).isTrue();
       assertThat(first.text("role")).isEqualTo("administrator");
-      Api with = api.as(first.text("token"));
+      Api signedIn = api.as(first.text("token"));
 
-      Api.Answer refused = with.get("/api/v1/clients").is(403);
+      Api.Answer refused = signedIn.get("/api/v1/clients").is(403);
       assertThat(refused.text("type")).endsWith("password-change-required");
-      with.put(PASSWORD_PATH, json("{'current': 'public', 'new': 'short'}")).isWrongAt("new");
-      with.put(PASSWORD_PATH, json("{'current': 'public', 'new': 'public'}")).isWrongAt("new");
-      with.put(PASSWORD_PATH, json("{'current': 'wrong', 'new': 'long enough'}"))
+      signedIn.put(PASSWORD_PATH, json("{'current': 'public', 'new': 'short'}")).isWrongAt("new");
+      signedIn.put(PASSWORD_PATH, json("{'current': 'public', 'new': 'public'}")).isWrongAt("new");
+      signedIn
+          .put(PASSWORD_PATH, json("{'current': 'wrong', 'new': 'long enough'}"))
           .isWrongAt("current");
-      with.put(PASSWORD_PATH, json("{'current': 'public', 'new': '" + PASSWORD + "'}")).is(204);
+      signedIn.put(PASSWORD_PATH, json("{'current': 'public', 'new': '" + PASSWORD + "'}")).is(204);
 
-      with.get("/api/v1/clients").is(200);
+      signedIn.get("/api/v1/clients").is(200);
       api.post(SESSION, signIn("admin", "public")).is(401);
       Api.Answer later = api.post(SESSION, signIn("admin", PASSWORD)).is(200);
       assertThat(later.get("passwordChangeRequired").booleanValue()).isFalse();
@@ -109,12 +110,13 @@ class SignInTest {
         String headers = "Host: localhost\r\nContent-Type: text/plain\r\n" + page;
         assertThat(raw(relais, headers, right)).startsWith("HTTP/1.1 401");
       }
-      for (String own :
+      for (String allowedHeaders :
           List.of(
               "Content-Type: application/x-www-form-urlencoded", // as curl -d says
               "Origin: http://localhost",
               "Origin: https://broker.example.com\r\nSec-Fetch-Site: same-origin")) {
-        assertThat(raw(relais, "Host: localhost\r\n" + own, right)).startsWith("HTTP/1.1 200");
+        assertThat(raw(relais, "Host: localhost\r\n" + allowedHeaders, right))
+            .startsWith("HTTP/1.1 200");
       }
       assertThat(raw(relais, "Host: localhost", signIn("n".repeat(8_192), "x")))
           .startsWith("HTTP/1.1 413");
@@ -203,8 +205,8 @@ class SignInTest {
       } while (!statuses.contains(429) && statuses.size() < 12);
 
       assertThat(statuses).startsWith(401, 401, 401, 401, 401).endsWith(429);
-      Api.Answer slowed = api.post(SESSION, signIn("admin", PASSWORD)).is(429);
-      assertThat(slowed.headers().firstValue("Retry-After")).isPresent();
+      Api.Answer throttled = api.post(SESSION, signIn("admin", PASSWORD)).is(429);
+      assertThat(throttled.headers().firstValue("Retry-After")).isPresent();
       api.post(SESSION, signIn("bob", "bobs password")).is(200);
     }
   }
@@ -324,7 +326,7 @@ class SignInTest {
                   json(
                       "{'name': 'gateway', 'role': 'viewer', 'expiresAt': '2999-01-01T00:00:00Z'}"))
               .is(201);
-      String forGood =
+      String permanentKey =
           first.post("/api/v1/keys", json("{'name': 'k', 'role': 'operator'}")).text("key");
 
       Api.Answer account = first.get(SESSION).is(200);
@@ -337,7 +339,7 @@ class SignInTest {
       assertThat(program.text("username")).isEqualTo("gateway");
       assertThat(program.text("role")).isEqualTo("viewer");
       assertThat(program.text("expiresAt")).isEqualTo("2999-01-01T00:00:00Z");
-      assertThat(api.as(forGood).get(SESSION).is(200).get("expiresAt").isNull()).isTrue();
+      assertThat(api.as(permanentKey).get(SESSION).is(200).get("expiresAt").isNull()).isTrue();
       api.get(SESSION).is(401);
       first.delete(SESSION).is(204);
       first.get(SESSION).is(401);

@@ -42,11 +42,11 @@ class TimelineApiTest {
   }
 
   private List<String> timeline(String clientId) {
-    List<String> texts = new ArrayList<>();
+    List<String> entries = new ArrayList<>();
     for (JsonNode entry : api.get("/api/v1/clients/" + clientId + "/timeline").get("items")) {
-      texts.add(words(entry));
+      entries.add(words(entry));
     }
-    return texts;
+    return entries;
   }
 
   private static String words(JsonNode entry) {
@@ -69,7 +69,7 @@ class TimelineApiTest {
   @Test
   void how_a_client_came_and_went_is_remembered_without_anybody_having_watched() {
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("press-7", how -> how.username("ann").password("a secret"));
+    client.connect("press-7", options -> options.username("ann").password("a secret"));
     client.subscribe("plant/#", 1).publish("office", "x", 1);
     client.disconnect();
 
@@ -97,7 +97,7 @@ class TimelineApiTest {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
     MqttSocket client = clients.open(MQTT_3_1_1).timeout(Duration.ofSeconds(30));
 
-    client.sendConnect("press-7", how -> how.username("bob").password("bobs password"));
+    client.sendConnect("press-7", options -> options.username("bob").password("bobs password"));
     client.expect(Packet.Connack.class);
 
     assertThat(timeline("press-7"))
@@ -133,7 +133,7 @@ class TimelineApiTest {
   void a_client_is_followed_from_before_it_connects_with_payloads_if_they_are_asked_for()
       throws Exception {
     Iterator<String> live = follow("/api/v1/clients/press-7/timeline/live?payloadBytes=4");
-    Iterator<String> discreet = follow("/api/v1/clients/press-7/timeline/live");
+    Iterator<String> withoutPayloads = follow("/api/v1/clients/press-7/timeline/live");
 
     MqttSocket client = clients.open(MQTT_5);
     client.connect("press-7");
@@ -154,12 +154,15 @@ class TimelineApiTest {
         .anyMatch(words -> words.startsWith("out PUBACK id="))
         .anyMatch(words -> words.startsWith("in DISCONNECT"));
     JsonNode publish =
-        seen.stream().filter(one -> words(one).startsWith("in PUBLISH")).findFirst().orElseThrow();
+        seen.stream()
+            .filter(entry -> words(entry).startsWith("in PUBLISH"))
+            .findFirst()
+            .orElseThrow();
     assertThat(publish.get("payload").stringValue()).isEqualTo("hell");
     assertThat(publish.get("topic").stringValue()).isEqualTo("echo");
     assertThat(publish.get("bytes").intValue()).isGreaterThan(5);
     for (int i = 0; i < seen.size(); i++) {
-      assertThat(Json.MAPPER.readTree(discreet.next()).get("payload").isNull()).isTrue();
+      assertThat(Json.MAPPER.readTree(withoutPayloads.next()).get("payload").isNull()).isTrue();
     }
     assertThat(timeline("press-7")).anyMatch(words -> words.startsWith("in PUBLISH"));
   }
@@ -190,9 +193,9 @@ class TimelineApiTest {
     MqttSocket plain = clients.open(MQTT_5);
     plain.connect("plain");
     plain.subscribe("t/#", 0).subscribe("t/+", 1);
-    MqttSocket away = clients.open(MQTT_5);
-    away.connect("away", io.relais.testkit.Connecting::persistent);
-    away.subscribe("t/1", 1).disconnect();
+    MqttSocket offline = clients.open(MQTT_5);
+    offline.connect("away", io.relais.testkit.Connecting::persistent);
+    offline.subscribe("t/1", 1).disconnect();
     // The socket closes before the store hears of it.
     Awaitility.await()
         .until(() -> api.get("/api/v1/clients/away").body().contains("\"connected\":false"));
@@ -225,18 +228,18 @@ class TimelineApiTest {
 
   @Test
   void what_persistent_sessions_get_of_a_message_is_told_by_what_the_store_did() {
-    MqttSocket kept = clients.open(MQTT_5);
-    kept.connect("kept", io.relais.testkit.Connecting::persistent);
-    kept.subscribe("t/queued", 1).subscribe("t/now", 0);
-    kept.suback(Properties.NONE, new Packet.Subscription("t/own", 1, true, false, 0));
+    MqttSocket persistent = clients.open(MQTT_5);
+    persistent.connect("kept", io.relais.testkit.Connecting::persistent);
+    persistent.subscribe("t/queued", 1).subscribe("t/now", 0);
+    persistent.suback(Properties.NONE, new Packet.Subscription("t/own", 1, true, false, 0));
     MqttSocket publisher = clients.connected(MQTT_5);
 
     publisher.publish("t/queued", "x", 1);
     publisher.publish("$delayed/3600/t/later", "x", 1);
     publisher.publish("t/now", "x", 0, true, Properties.NONE);
-    kept.publish("t/own", "x", 1);
+    persistent.publish("t/own", "x", 1);
 
-    assertThat(List.of(kept.receive().topic(), kept.receive().topic()))
+    assertThat(List.of(persistent.receive().topic(), persistent.receive().topic()))
         .containsExactly("t/queued", "t/now");
     Awaitility.await()
         .untilAsserted(

@@ -49,7 +49,8 @@ class TracesApiTest {
 
   private static void await(Api api, String name, String text) {
     Awaitility.await()
-        .untilAsserted(() -> assertThat(texts(api, name)).anyMatch(one -> one.startsWith(text)));
+        .untilAsserted(
+            () -> assertThat(texts(api, name)).anyMatch(entry -> entry.startsWith(text)));
   }
 
   @Test
@@ -59,7 +60,7 @@ class TracesApiTest {
         Api api = Api.ready(relais)) {
       api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
       MqttSocket client = clients.open(MQTT_5).timeout(TIMEOUT);
-      client.connect("press-7", how -> how.username("ann").password("anns password"));
+      client.connect("press-7", options -> options.username("ann").password("anns password"));
 
       List.of("'clientId': 'press-7'", "'username': 'ann'", "'address': '127.0.0.0/8'")
           .forEach(
@@ -75,7 +76,7 @@ class TracesApiTest {
       clients
           .open(MQTT_5)
           .timeout(TIMEOUT)
-          .connect("press-7", how -> how.username("ann").password("anns password"));
+          .connect("press-7", options -> options.username("ann").password("anns password"));
 
       for (String name : List.of("clientId", "username", "address")) {
         await(api, name, "CONNACK");
@@ -238,7 +239,7 @@ class TracesApiTest {
 
   @Test
   void what_is_wrong_is_said_at_its_field() {
-    Map<String, String> wrong =
+    Map<String, String> invalidBodies =
         Map.of(
             "{'clientId': 'c'}", "name",
             "{'name': '../x', 'clientId': 'c'}", "name",
@@ -252,7 +253,7 @@ class TracesApiTest {
             "{'name': 't', 'clientId': 'c', 'payloads': true}", "payloads");
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
-      wrong.forEach((body, field) -> api.post(TRACES, json(body)).isWrongAt(field));
+      invalidBodies.forEach((body, field) -> api.post(TRACES, json(body)).isWrongAt(field));
 
       assertThat(api.get(TRACES).get("items")).isEmpty();
       api.get(TRACES + "/none").is(404);

@@ -50,7 +50,7 @@ class UsersApiTest {
 
   private ReasonCode connect(String username, String password) {
     MqttSocket client = clients.open(MQTT_5).timeout(Duration.ofSeconds(20)); // hashes take time
-    client.sendConnect(clients.id(), how -> how.username(username).password(password));
+    client.sendConnect(clients.id(), options -> options.username(username).password(password));
     return client.expect(Packet.Connack.class).reason();
   }
 
@@ -112,7 +112,7 @@ class UsersApiTest {
 
   private MqttSocket connected(ProtocolVersion version, String username, String password) {
     MqttSocket client = clients.open(version).timeout(Duration.ofSeconds(20));
-    client.connect(clients.id(), how -> how.username(username).password(password));
+    client.connect(clients.id(), options -> options.username(username).password(password));
     return client;
   }
 
@@ -162,9 +162,9 @@ class UsersApiTest {
                     + " {'effect': 'allow', 'action': 'publish', 'filter': '#'}]"))
         .is(204);
     MqttSocket ann = clients.open(MQTT_5);
-    ann.connect("anns", how -> how.username("ann").password("anns password"));
+    ann.connect("anns", options -> options.username("ann").password("anns password"));
     MqttSocket publisher = clients.open(MQTT_5);
-    publisher.connect("other", how -> how.username("ann").password("anns password"));
+    publisher.connect("other", options -> options.username("ann").password("anns password"));
     assertThat(reasons(ann, "shift/1")).containsExactly(ReasonCode.NOT_AUTHORIZED);
 
     api.put(USERS + "/ann", json("{'groups': ['day', 'night', 'day']}")).is(204);
@@ -189,14 +189,14 @@ class UsersApiTest {
     makeAnn(", 'groups': ['day', 'crew']");
     api.put(RULES, json("[{'effect': 'allow', 'filter': 'a', 'group': 'crew'}]")).is(204);
     MqttSocket ann = clients.open(MQTT_5);
-    ann.connect("anns", how -> how.username("ann").password("anns password"));
+    ann.connect("anns", options -> options.username("ann").password("anns password"));
 
-    for (String who : List.of("'clientId': 'anns'", "'username': 'ann'")) {
-      Api.Answer told =
-          api.post("/api/v1/explain/publish", json("{" + who + ", 'topic': 'a'}")).is(200);
+    for (String identity : List.of("'clientId': 'anns'", "'username': 'ann'")) {
+      Api.Answer explanation =
+          api.post("/api/v1/explain/publish", json("{" + identity + ", 'topic': 'a'}")).is(200);
 
-      assertThat(told.text("outcome")).isEqualTo("no-subscriber");
-      assertThat(told.body()).contains("in crew, day").contains("rule 1 of 1 decides");
+      assertThat(explanation.text("outcome")).isEqualTo("no-subscriber");
+      assertThat(explanation.body()).contains("in crew, day").contains("rule 1 of 1 decides");
     }
     assertThat(
             api.post("/api/v1/explain/publish", json("{'username': 'bob', 'topic': 'a'}"))
@@ -254,13 +254,13 @@ class UsersApiTest {
 
   private static List<String> refusals(Api.Answer answer) {
     List<String> refusals = new ArrayList<>();
-    for (JsonNode one : answer.get("refusals")) {
+    for (JsonNode refusal : answer.get("refusals")) {
       refusals.add(
           "%d %s %s"
               .formatted(
-                  one.get("line").intValue(),
-                  one.get("username").isNull() ? "-" : one.get("username").stringValue(),
-                  one.get("reason").stringValue()));
+                  refusal.get("line").intValue(),
+                  refusal.get("username").isNull() ? "-" : refusal.get("username").stringValue(),
+                  refusal.get("reason").stringValue()));
     }
     return refusals;
   }
@@ -405,9 +405,9 @@ class UsersApiTest {
         .is(200)
         .get("users")
         .forEach(
-            one ->
+            user ->
                 passwords.put(
-                    one.get("username").stringValue(), one.get("password").stringValue()));
+                    user.get("username").stringValue(), user.get("password").stringValue()));
     return passwords;
   }
 
@@ -432,14 +432,17 @@ class UsersApiTest {
   void passwords_are_generated_in_bulk_and_shown_only_once() {
     makeAnn(", 'groups': ['crew']");
 
-    Map<String, String> made =
+    Map<String, String> passwords =
         generate("'usernames': ['a', 'ann', '', null, 'a', 'generate'], 'groups': ['fleet']");
 
-    assertThat(made).containsOnlyKeys("a", "generate");
-    assertThat(made.values()).doesNotHaveDuplicates().allMatch(one -> one.matches("\\w{29}"));
-    made.forEach((name, secret) -> assertThat(connect(name, secret)).isEqualTo(ReasonCode.SUCCESS));
+    assertThat(passwords).containsOnlyKeys("a", "generate");
+    assertThat(passwords.values())
+        .doesNotHaveDuplicates()
+        .allMatch(password -> password.matches("\\w{29}"));
+    passwords.forEach(
+        (name, secret) -> assertThat(connect(name, secret)).isEqualTo(ReasonCode.SUCCESS));
     assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.SUCCESS);
-    assertThat(api.get("/api/v1/audit").body()).doesNotContain(made.values());
+    assertThat(api.get("/api/v1/audit").body()).doesNotContain(passwords.values());
 
     String replaced = requireNonNull(generate("'usernames': ['ann'], 'replace': true").get("ann"));
     assertThat(connect("ann", "anns password")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);

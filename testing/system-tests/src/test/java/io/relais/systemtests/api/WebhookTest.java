@@ -63,7 +63,7 @@ class WebhookTest {
   }
 
   private Webhook webhook(@Nullable Path ca) throws IOException {
-    var made =
+    var webhook =
         new Webhook(
             new WebhookSettings(
                 "test",
@@ -80,9 +80,9 @@ class WebhookTest {
                 ca,
                 WebhookScope.WHOLE_BROKER),
             Clock.SYSTEM);
-    open.add(made);
-    made.start((filter, tap) -> taps.add(tap));
-    return made;
+    open.add(webhook);
+    webhook.start((filter, tap) -> taps.add(tap));
+    return webhook;
   }
 
   private void happens() {
@@ -93,9 +93,9 @@ class WebhookTest {
   @Test
   void a_service_whose_authority_is_trusted_is_told_and_no_other() throws Exception {
     Path ca = files.authority();
-    Webhook stranger = webhook(null);
+    Webhook untrusting = webhook(null);
     happens();
-    await().until(() -> stranger.state().droppedFailed() == 1);
+    await().until(() -> untrusting.state().droppedFailed() == 1);
     assertThat(bodies).isEmpty();
 
     Webhook trusting = webhook(ca);
@@ -104,7 +104,7 @@ class WebhookTest {
     assertThat(bodies.poll(10, TimeUnit.SECONDS))
         .isEqualTo("[{\"event\":\"client.connected\",\"clientId\":\"c\"}]");
     await().until(() -> trusting.state().sent() == 1);
-    assertThat(stranger.state().lastError()).startsWith("TLS failed");
+    assertThat(untrusting.state().lastError()).startsWith("TLS failed");
   }
 
   @Test

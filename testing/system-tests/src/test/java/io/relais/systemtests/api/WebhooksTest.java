@@ -96,7 +96,7 @@ class WebhooksTest {
         "headers.0.name=Authorization",
         "headers.0.value-file=" + secret);
     MqttSocket client = clients.open(MQTT_5);
-    client.connect("press-7", how -> how.property(Property.MAXIMUM_PACKET_SIZE, 100L));
+    client.connect("press-7", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 100L));
     client.subscribe("a/#", 0);
     client.publish("a/b", "x".repeat(200), 0);
     client.unsubscribe("a/#");

@@ -105,14 +105,15 @@ class ConventionsTest {
                   @Override
                   public void check(JavaClass type, ConditionEvents events) {
                     type.getRawSuperclass()
-                        .filter(above -> above.getPackageName().startsWith("io.relais"))
-                        .filter(above -> !above.isAssignableTo(Exception.class))
-                        .filter(above -> !outermost(above).equals(outermost(type)))
+                        .filter(superclass -> superclass.getPackageName().startsWith("io.relais"))
+                        .filter(superclass -> !superclass.isAssignableTo(Exception.class))
+                        .filter(superclass -> !outermost(superclass).equals(outermost(type)))
                         .ifPresent(
-                            above ->
+                            superclass ->
                                 events.add(
                                     SimpleConditionEvent.violated(
-                                        type, type.getName() + " extends " + above.getName())));
+                                        type,
+                                        type.getName() + " extends " + superclass.getName())));
                   }
                 });
 

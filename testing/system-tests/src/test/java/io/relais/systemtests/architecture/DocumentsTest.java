@@ -264,7 +264,10 @@ class DocumentsTest {
             .map(record -> record.getFileName().toString().substring(0, 4))
             .toList();
 
-    assertThat(numbers).isNotEmpty().doesNotHaveDuplicates().allMatch(one -> one.matches("\\d+"));
+    assertThat(numbers)
+        .isNotEmpty()
+        .doesNotHaveDuplicates()
+        .allMatch(number -> number.matches("\\d+"));
   }
 
   private static String read(Path document) throws IOException {

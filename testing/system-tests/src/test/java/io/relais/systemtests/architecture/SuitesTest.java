@@ -79,7 +79,8 @@ class SuitesTest {
     List<String> problems = new ArrayList<>();
 
     sources.forEach(
-        (file, text) -> problems(file, text).forEach(why -> problems.add(file + ": " + why)));
+        (file, text) ->
+            problems(file, text).forEach(problem -> problems.add(file + ": " + problem)));
 
     assertThat(sources)
         .containsKey("core/broker/src/test/java/io/relais/broker/outbound/WindowTest.java");

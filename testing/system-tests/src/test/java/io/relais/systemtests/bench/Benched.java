@@ -32,13 +32,13 @@ record Benched(int code, JsonNode report) {
     return new Benched(code, JsonMapper.builder().build().readTree(out.toString()));
   }
 
-  Benched endsWith(int wanted) {
-    assertThat(code).as("exit code of %s", report).isEqualTo(wanted);
+  Benched endsWith(int expected) {
+    assertThat(code).as("exit code of %s", report).isEqualTo(expected);
     return this;
   }
 
-  Benched has(String name, long wanted) {
-    assertThat(field(name).longValue()).as("%s of %s", name, report).isEqualTo(wanted);
+  Benched has(String name, long expected) {
+    assertThat(field(name).longValue()).as("%s of %s", name, report).isEqualTo(expected);
     return this;
   }
 

@@ -154,7 +154,7 @@ final class ClusterEvents {
     return ProcessCluster.connect(
         () -> clients.open(MQTT_5).timeout(ProcessCluster.TIMEOUT),
         ConnectOptions.uniqueName(),
-        how -> how);
+        options -> options);
   }
 
   /// A request can fail while the nodes elect a leader.

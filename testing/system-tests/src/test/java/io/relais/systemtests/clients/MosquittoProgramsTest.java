@@ -29,11 +29,12 @@ class MosquittoProgramsTest {
   @EachVersion
   void a_request_gets_its_answer(ProtocolVersion version, Clients clients) throws Exception {
     String topic = clients.topic();
-    String answers = clients.topic();
+    String responseTopic = clients.topic();
     MqttSocket responder = clients.connected(version).timeout(Duration.ofSeconds(10));
     responder.subscribe(topic, 1);
     List<String> command = command("mosquitto_rr", version, clients);
-    command.addAll(List.of("-t", topic, "-e", answers, "-m", "how much?", "-q", "1", "-W", "8"));
+    command.addAll(
+        List.of("-t", topic, "-e", responseTopic, "-m", "how much?", "-q", "1", "-W", "8"));
     if (version.isV5()) {
       command.addAll(List.of("-D", "publish", "correlation-data", "42"));
     }
@@ -44,16 +45,16 @@ class MosquittoProgramsTest {
     Packet.Publish request = responder.receive();
 
     assertThat(MqttSocket.text(request)).isEqualTo("how much?");
-    String answerTo = answers;
+    String replyTopic = responseTopic;
     Properties properties = Properties.NONE;
     if (version.isV5()) {
-      answerTo = requireNonNull(request.properties().string(Property.RESPONSE_TOPIC));
-      assertThat(answerTo).isEqualTo(answers);
+      replyTopic = requireNonNull(request.properties().string(Property.RESPONSE_TOPIC));
+      assertThat(replyTopic).isEqualTo(responseTopic);
       byte[] correlation = requireNonNull(request.properties().binary(Property.CORRELATION_DATA));
       assertThat(correlation).isEqualTo("42".getBytes(UTF_8));
       properties = Properties.builder().add(Property.CORRELATION_DATA, correlation).build();
     }
-    responder.publish(answerTo, "this much", 1, false, properties);
+    responder.publish(replyTopic, "this much", 1, false, properties);
     assertThat(outcome.get().output()).isEqualTo("this much\n");
     assertThat(outcome.get().exitCode()).isZero();
   }

@@ -74,10 +74,10 @@ class NodeRedTest {
   private static void assertEachInputGets(MqttSocket watcher, String... payloads) {
     List<String> expected =
         INPUTS.stream()
-            .flatMap(id -> Stream.of(payloads).map(one -> "got/" + id + " " + one))
+            .flatMap(id -> Stream.of(payloads).map(payload -> "got/" + id + " " + payload))
             .toList();
     assertThat(Stream.generate(watcher::receive).limit(expected.size()))
-        .extracting(one -> one.topic() + " " + MqttSocket.text(one))
+        .extracting(message -> message.topic() + " " + MqttSocket.text(message))
         .containsExactlyInAnyOrderElementsOf(expected);
   }
 

@@ -24,9 +24,9 @@ record Observation(boolean isCorrect, String description) {
 
   /// Correct if the payloads are the expected ones, in their order and without duplicates.
   static Observation ofSequence(List<String> received, List<String> expected) {
-    Set<String> wanted = new HashSet<>(expected);
+    Set<String> expectedSet = new HashSet<>(expected);
     List<String> distinct = received.stream().distinct().toList();
-    List<String> matching = distinct.stream().filter(wanted::contains).toList();
+    List<String> matching = distinct.stream().filter(expectedSet::contains).toList();
     List<String> inOrder = expected.stream().filter(new HashSet<>(matching)::contains).toList();
     long misplaced =
         IntStream.range(0, matching.size())

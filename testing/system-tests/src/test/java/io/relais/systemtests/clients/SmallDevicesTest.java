@@ -45,7 +45,7 @@ class SmallDevicesTest {
   void a_message_that_is_never_acknowledged_holds_up_no_other(
       boolean persistent, int qos, String prefix) {
     MqttSocket device = clients.open(MQTT_3_1_1);
-    device.connect(id, how -> persistent ? how.persistent() : how);
+    device.connect(id, options -> persistent ? options.persistent() : options);
     device.subscribe(prefix + topic + "/#", qos);
     clients.connected(MQTT_5).publish(topic + "/large", "x".repeat(300), qos);
     Packet.Publish stuck = device.expectPublish();
@@ -133,7 +133,7 @@ class SmallDevicesTest {
   @CsvSource({"64800, false", "0, true"})
   @Tag("servers")
   void the_system_probes_only_a_client_without_a_keep_alive(int keepAlive, boolean isProbed) {
-    clients.open(MQTT_3_1_1).connect(id, how -> how.keepAlive(keepAlive));
+    clients.open(MQTT_3_1_1).connect(id, options -> options.keepAlive(keepAlive));
     var from =
         (InetSocketAddress)
             requireNonNull(relais.administration().clients().get(id).join()).address();

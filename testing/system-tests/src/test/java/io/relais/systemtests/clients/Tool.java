@@ -32,7 +32,7 @@ public final class Tool {
   public record Outcome(int exitCode, String output) {}
 
   /// Runs a program to its end, at most for this long.
-  public static Outcome run(List<String> command, Path directory, byte[] input, Duration within) {
+  public static Outcome run(List<String> command, Path directory, byte[] input, Duration timeout) {
     Path output = null;
     try {
       output = Files.createTempFile("relais-tool", ".txt");
@@ -51,10 +51,10 @@ public final class Tool {
             throw e;
           }
         }
-        if (!process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
           throw new AssertionError(
               "%s took more than %s; its output:%n%s"
-                  .formatted(command, within, Files.readString(output)));
+                  .formatted(command, timeout, Files.readString(output)));
         }
         return new Outcome(process.exitValue(), Files.readString(output, UTF_8));
       } finally {

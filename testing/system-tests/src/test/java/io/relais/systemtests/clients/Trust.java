@@ -14,8 +14,8 @@ import javax.net.ssl.TrustManagerFactory;
 public final class Trust {
   private Trust() {}
 
-  static TrustManagerFactory factory(Path authority) {
-    try (InputStream in = Files.newInputStream(authority)) {
+  static TrustManagerFactory factory(Path caFile) {
+    try (InputStream in = Files.newInputStream(caFile)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       store.setCertificateEntry(
@@ -25,17 +25,17 @@ public final class Trust {
       factory.init(store);
       return factory;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalStateException("no trust from " + authority, e);
+      throw new IllegalStateException("no trust from " + caFile, e);
     }
   }
 
-  public static SSLContext context(Path authority) {
+  public static SSLContext context(Path caFile) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, factory(authority).getTrustManagers(), null);
+      context.init(null, factory(caFile).getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("no trust from " + authority, e);
+      throw new IllegalStateException("no trust from " + caFile, e);
     }
   }
 }

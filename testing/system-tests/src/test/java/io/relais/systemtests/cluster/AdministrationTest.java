@@ -55,7 +55,7 @@ class AdministrationTest {
         nodes.stream()
             .map(EmbeddedRelais::firstSignIn)
             .filter(Objects::nonNull)
-            .map(told -> told.substring(told.lastIndexOf(' ') + 1))
+            .map(notice -> notice.substring(notice.lastIndexOf(' ') + 1))
             .toList();
     assertThat(passwords).as("first passwords").hasSize(1);
     String password = passwords.getFirst();
@@ -86,7 +86,7 @@ class AdministrationTest {
   void each_node_knows_the_clients_of_all() {
     String id = clientsThere.id();
     MqttSocket client = clientsThere.open(MQTT_5);
-    client.connect(id, how -> how.username("ann"));
+    client.connect(id, options -> options.username("ann"));
     client.subscribe("from/" + id, 0);
     clientsHere.open(MQTT_5).connect(id + "-here");
 
@@ -125,7 +125,7 @@ class AdministrationTest {
 
   private static ReasonCode connect(Clients clients, String id) {
     MqttSocket client = clients.open(MQTT_5);
-    client.sendConnect(id, how -> how);
+    client.sendConnect(id, options -> options);
     return client.expect(Packet.Connack.class).reason();
   }
 
@@ -134,7 +134,7 @@ class AdministrationTest {
     here.post("/api/v1/users", json("{'username': 'ann', 'password': 'a password'}")).is(201);
     MqttSocket client = clientsThere.open(MQTT_5);
     await().until(() -> nodes.getLast().administration().store().users().groups("ann") != null);
-    client.connect(clientsThere.id(), how -> how.username("ann").password("a password"));
+    client.connect(clientsThere.id(), options -> options.username("ann").password("a password"));
 
     here.delete("/api/v1/users/ann").is(204);
 
@@ -212,7 +212,7 @@ class AdministrationTest {
 
   private static List<String> alarms(Api api) {
     return StreamSupport.stream(api.get("/api/v1/alarms").get("items").spliterator(), false)
-        .map(one -> one.get("name").stringValue() + " of " + one.get("node").stringValue())
+        .map(alarm -> alarm.get("name").stringValue() + " of " + alarm.get("node").stringValue())
         .toList();
   }
 
@@ -232,25 +232,25 @@ class AdministrationTest {
   @Test
   void all_nodes_get_a_message_and_a_will_but_only_one_tells_other_services() {
     String topic = clientsHere.topic();
-    Queue<String> heard = new ConcurrentLinkedQueue<>();
-    Queue<String> told = new ConcurrentLinkedQueue<>();
+    Queue<String> perNode = new ConcurrentLinkedQueue<>();
+    Queue<String> perCluster = new ConcurrentLinkedQueue<>();
     for (EmbeddedRelais node : nodes) {
       Messages messages = node.administration().messages();
-      messages.tap(topic, new OncePerCluster(told));
-      messages.tap(topic, message -> heard.add(new String(message.payload(), UTF_8)));
+      messages.tap(topic, new OncePerCluster(perCluster));
+      messages.tap(topic, message -> perNode.add(new String(message.payload(), UTF_8)));
     }
     MqttSocket client = clientsThere.open(MQTT_5);
-    client.connect(clientsThere.id(), how -> how.will(topic, "will", 1, false));
+    client.connect(clientsThere.id(), options -> options.will(topic, "will", 1, false));
 
     client.publish(topic, "message", 1);
     client.close();
 
-    await().until(() -> heard.size() == 2 * nodes.size());
-    assertThat(told).containsExactlyInAnyOrder("message", "will");
+    await().until(() -> perNode.size() == 2 * nodes.size());
+    assertThat(perCluster).containsExactlyInAnyOrder("message", "will");
   }
 
   private static Packet.Connack connack(Clients clients) {
-    return clients.open(MQTT_5).connect(clients.id(), how -> how.keepAlive(600));
+    return clients.open(MQTT_5).connect(clients.id(), options -> options.keepAlive(600));
   }
 
   private static JsonNode key(Api api, String name) {

@@ -72,7 +72,7 @@ class BadNetworkTest {
 
     await().atMost(TIMEOUT).until(() -> second.get("/health/ready").status() == 503);
     for (String name : List.of("n2", "n3")) {
-      cluster.connect(name, name, how -> how).publishRetained("t", name, 1);
+      cluster.connect(name, name, options -> options).publishRetained("t", name, 1);
     }
     await().atMost(TIMEOUT).until(() -> second.get("/health/ready").status() == 200);
   }
@@ -81,11 +81,11 @@ class BadNetworkTest {
   void a_large_message_crosses_a_slow_network_once_without_grpc() {
     cables.values().forEach(cable -> cable.bytesPerSecond = 20_000_000 / 8);
 
-    MqttSocket publisher = cluster.connect("n2", "publisher", how -> how);
+    MqttSocket publisher = cluster.connect("n2", "publisher", options -> options);
     cables.values().forEach(cable -> cable.carried.set(0));
     publisher.publishRetained("large", "x".repeat(15 * MEBIBYTE), 1);
     for (String name : ALL) { // each answers only when it has the large one
-      cluster.connect(name, "next", how -> how).publishRetained("small", "y", 1);
+      cluster.connect(name, "next", options -> options).publishRetained("small", "y", 1);
     }
 
     long carried =

@@ -47,12 +47,12 @@ class BarrierTest {
   }
 
   private MqttSocket connected(int node) {
-    return connected(node, how -> how);
+    return connected(node, options -> options);
   }
 
-  private MqttSocket connected(int node, UnaryOperator<Connecting> how) {
+  private MqttSocket connected(int node, UnaryOperator<Connecting> customizer) {
     MqttSocket socket = open(node);
-    socket.connect(cluster.node(node).clients().id(), how);
+    socket.connect(cluster.node(node).clients().id(), customizer);
     return socket;
   }
 
@@ -91,32 +91,32 @@ class BarrierTest {
 
   private static void subscribeAndPublish(
       MqttSocket subscriber, MqttSocket publisher, String topic, Random random) {
-    Set<String> owed = new HashSet<>(Set.of(topic + "/new"));
+    Set<String> expected = new HashSet<>(Set.of(topic + "/new"));
     if (random.nextInt(4) == 0) {
-      owed.add(topic + "/retained");
+      expected.add(topic + "/retained");
       publisher.publishRetained(topic + "/retained", "x", 1);
     }
     subscriber.subscribe(topic + "/+", 1);
     publisher.publish(topic + "/new", "x", 1 + random.nextInt(2));
-    while (!owed.isEmpty()) {
-      owed.remove(subscriber.receive().topic());
+    while (!expected.isEmpty()) {
+      expected.remove(subscriber.receive().topic());
     }
   }
 
   /// Most faults are short. Some last longer than any node waits for another.
   private void disturb(Random random) throws InterruptedException {
     int first = random.nextInt(3);
-    String one = MemoryCluster.NAMES.get(first);
+    String node = MemoryCluster.NAMES.get(first);
     String other = MemoryCluster.NAMES.get((first + 1) % 3);
     if (random.nextInt(3) > 0) {
-      cluster.bus.cut(one, other);
+      cluster.bus.cut(node, other);
     }
     if (random.nextInt(3) == 0) {
-      cluster.log.lag(one);
+      cluster.log.lag(node);
     }
     TimeUnit.MILLISECONDS.sleep(random.nextInt(30) == 0 ? 1_300 : random.nextInt(30));
-    cluster.bus.open(one, other);
-    cluster.log.heal(one);
+    cluster.bus.open(node, other);
+    cluster.log.heal(node);
     TimeUnit.MILLISECONDS.sleep(random.nextInt(150));
   }
 
@@ -172,9 +172,9 @@ class BarrierTest {
     cluster.log.heal("n1");
     publisher.expectAck(PacketType.PUBACK, 1);
 
-    MqttSocket back = open(2);
-    back.connect("away", Connecting::persistent);
-    assertThat(text(back.receive())).isEqualTo("kept");
+    MqttSocket reconnected = open(2);
+    reconnected.connect("away", Connecting::persistent);
+    assertThat(text(reconnected.receive())).isEqualTo("kept");
   }
 
   @Test
@@ -326,7 +326,7 @@ class BarrierTest {
   @Test
   void a_will_reaches_a_group_behind_a_broken_link() {
     MqttSocket member = connected(1).subscribe("$share/g/t", 1);
-    MqttSocket device = connected(0, how -> how.will("t", "will", 1, false));
+    MqttSocket device = connected(0, options -> options.will("t", "will", 1, false));
     cluster.bus.cut("n1", "n2");
     member.subscribe("other", 0); // now its node has noticed
 

@@ -24,7 +24,7 @@ class ChangedFilesTest {
   void a_cluster_moves_to_other_addresses_and_then_a_single_node_does() {
     try (var cluster = new LoopbackCluster(home)) {
       cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
-      cluster.connect("n2", "publisher", how -> how).publish("t", "before", 1).disconnect();
+      cluster.connect("n2", "publisher", options -> options).publish("t", "before", 1).disconnect();
       cluster.stop(ALL);
 
       cluster.move(ALL);
@@ -35,7 +35,7 @@ class ChangedFilesTest {
       cluster.start("n3");
       cluster.stop("n1");
 
-      cluster.connect("n3", "publisher", how -> how).publish("t", "after", 1);
+      cluster.connect("n3", "publisher", options -> options).publish("t", "after", 1);
       MqttSocket keeper = cluster.connect("n2", "keeper", Connecting::persistent);
       assertThat(List.of(text(keeper.receive()), text(keeper.receive())))
           .containsExactly("before", "after");
@@ -69,7 +69,7 @@ class ChangedFilesTest {
       cluster.stop("n3");
       cluster.start("n3");
 
-      cluster.connect("n3", "publisher", how -> how).publishNumbers("t", 0, 100);
+      cluster.connect("n3", "publisher", options -> options).publishNumbers("t", 0, 100);
       MqttSocket keeper = cluster.connect("n2", "keeper", Connecting::persistent);
       for (int i = 0; i < 100; i++) {
         assertThat(text(keeper.receive())).isEqualTo("" + i);

@@ -45,7 +45,7 @@ class ChangingMembersTest {
   void a_node_joins_under_load_and_leads_one_that_has_never_heard_of_it() {
     cluster.create("n1", "n2", "n3");
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("load", 1).disconnect();
-    MqttSocket publisher = cluster.connect("n2", "publisher", how -> how);
+    MqttSocket publisher = cluster.connect("n2", "publisher", options -> options);
     var isDone = new AtomicBoolean();
     CompletableFuture<Integer> acknowledged =
         CompletableFuture.supplyAsync(
@@ -81,7 +81,7 @@ class ChangingMembersTest {
       assertThat(text(keeper.receive())).isEqualTo("m" + i);
     }
     keeper.subscribe("direct", 0);
-    cluster.connect("n2", "direct", how -> how).publish("direct", "by the new link", 0);
+    cluster.connect("n2", "direct", options -> options).publish("direct", "by the new link", 0);
     assertThat(text(keeper.receive())).isEqualTo("by the new link");
   }
 
@@ -89,24 +89,24 @@ class ChangingMembersTest {
   void removed_nodes_release_what_they_held_and_stay_out() throws IOException {
     cluster.share("mqtt.maintenance-reason-codes=mqtt-5");
     cluster.create("n1", "n2", "n3");
-    cluster.connect("n3", "holder", how -> how).subscribe("$exclusive/job", 1);
+    cluster.connect("n3", "holder", options -> options).subscribe("$exclusive/job", 1);
     cluster.kill("n3");
     assertThat(cluster.api("n2").delete("/api/v1/nodes/n1").is(409).text("detail"))
         .contains("no majority");
 
     // A dead node.
     cluster.ctl("n2", "remove", "n3");
-    MqttSocket heir = cluster.connect("n2", "heir", how -> how);
+    MqttSocket successor = cluster.connect("n2", "heir", options -> options);
     Packet.Subscription job = MqttSocket.subscription("$exclusive/job", 1);
     await()
         .atMost(TIMEOUT)
-        .until(() -> !heir.suback(Properties.NONE, job).reasons().getFirst().isError());
+        .until(() -> !successor.suback(Properties.NONE, job).reasons().getFirst().isError());
     cluster.api("n2").get("/api/v1/clients/holder").is(404);
     expectStaysOut("n3");
 
     // The leader, by its own API.
     cluster.ctl("n2", "transfer", "n1");
-    MqttSocket guest = cluster.connect("n1", "guest", how -> how);
+    MqttSocket guest = cluster.connect("n1", "guest", options -> options);
     assertThat(cluster.ctl("n1", "remove", "n1")).contains("Removed n1");
     expectSentTo(guest, "n2");
     assertThat(cluster.node("n1").process().awaitEnd(TIMEOUT)).isZero();
@@ -139,7 +139,7 @@ class ChangingMembersTest {
       throws IOException {
     cluster.create("n1", "n2");
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("kept", 1).disconnect();
-    cluster.connect("n1", "publisher", how -> how).publish("kept", "acknowledged", 1);
+    cluster.connect("n1", "publisher", options -> options).publish("kept", "acknowledged", 1);
     cluster.kill("n2");
     // As if it had died right after it got its vote.
     Path membership = cluster.home().resolve("n2/log/cluster");
@@ -174,18 +174,19 @@ class ChangingMembersTest {
   void a_node_that_drains_or_stops_sends_its_clients_to_the_others() {
     cluster.share("mqtt.maintenance-reason-codes=always");
     cluster.create("n1", "n2", "n3");
-    MqttSocket mourner = cluster.connect("n3", "mourner", how -> how).subscribe("wills", 1);
+    MqttSocket willWatcher =
+        cluster.connect("n3", "mourner", options -> options).subscribe("wills", 1);
     MqttSocket returning =
-        cluster.connect("n1", "returning", how -> how.will("wills", "returning", 1, false));
+        cluster.connect("n1", "returning", options -> options.will("wills", "returning", 1, false));
     MqttSocket older = cluster.open("n1", MQTT_3_1_1);
-    older.connect("older", how -> how.will("wills", "older", 1, false));
+    older.connect("older", options -> options.will("wills", "older", 1, false));
     Api first = cluster.api("n1");
 
     var drained =
         CompletableFuture.supplyAsync(
             () -> cluster.ctl("n2", "drain", "n1"), Thread::startVirtualThread);
     expectSentTo(returning, "n2", "n3");
-    cluster.connect("n2", "returning", how -> how);
+    cluster.connect("n2", "returning", options -> options);
     drained.join();
 
     older.expectClosed();
@@ -196,21 +197,24 @@ class ChangingMembersTest {
         .untilAsserted(
             () -> assertThat(cluster.node("n1").output()).containsPattern("n[23] leads"));
     Packet.Connack refusal =
-        cluster.open("n1", MQTT_5).sendConnect("new", how -> how).expect(Packet.Connack.class);
+        cluster
+            .open("n1", MQTT_5)
+            .sendConnect("new", options -> options)
+            .expect(Packet.Connack.class);
     assertRefersTo(refusal.reason(), refusal.properties(), "n2", "n3");
     cluster
         .open("n1", MQTT_3_1_1)
-        .sendConnect("new", how -> how)
+        .sendConnect("new", options -> options)
         .expectRefused(ReasonCode.SERVER_UNAVAILABLE);
-    assertThat(text(mourner.receive())).isEqualTo("older");
-    mourner.publish("other", "", 1).expectNothingFor(Duration.ofMillis(500));
+    assertThat(text(willWatcher.receive())).isEqualTo("older");
+    willWatcher.publish("other", "", 1).expectNothingFor(Duration.ofMillis(500));
 
     cluster.ctl("n3", "drain", "--undo", "n1");
     await().atMost(TIMEOUT).until(() -> first.get("/health/ready").status() == 200);
-    cluster.connect("n1", "welcome", how -> how);
+    cluster.connect("n1", "welcome", options -> options);
 
     sigterm("n3");
-    expectSentTo(mourner, "n1", "n2");
+    expectSentTo(willWatcher, "n1", "n2");
     assertThat(cluster.node("n3").process().awaitEnd(TIMEOUT)).isZero();
     sigterm("n1");
     sigterm("n2");

@@ -34,7 +34,7 @@ class CopiedDataTest {
       cluster.launch(name, ALL);
       cluster.awaitReady(name);
     }
-    MqttSocket publisher = cluster.connect("n3", "publisher", how -> how);
+    MqttSocket publisher = cluster.connect("n3", "publisher", options -> options);
     for (int i = 1; i <= 300; i++) {
       publisher.publishRetained("count", String.valueOf(i), 1);
     }
@@ -57,7 +57,7 @@ class CopiedDataTest {
     Path single = Files.writeString(cluster.home().resolve("single.yaml"), "node: {id: n3}\n");
     cluster.run("cluster", "recover", "-c", single.toString(), cluster.home() + "/n3");
     cluster.startAlone("n3", Map.of());
-    MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("count", 1);
+    MqttSocket reader = cluster.connect("n3", "reader", options -> options).subscribe("count", 1);
     assertThat(text(reader.receive())).isEqualTo("300");
   }
 

@@ -27,12 +27,12 @@ class CrossingTest {
   private static final String PROBE = "probe-";
 
   private final MemoryCluster cluster = new MemoryCluster(Long.getLong("relais.seed", 1));
-  private final MqttSocket subscriber = connected(1, how -> how).subscribe("t", 1);
-  private final MqttSocket publisher = connected(0, how -> how.will("t", "will", 1, false));
+  private final MqttSocket subscriber = connected(1, options -> options).subscribe("t", 1);
+  private final MqttSocket publisher = connected(0, options -> options.will("t", "will", 1, false));
 
-  private MqttSocket connected(int node, UnaryOperator<Connecting> how) {
+  private MqttSocket connected(int node, UnaryOperator<Connecting> customizer) {
     MqttSocket socket = cluster.node(node).clients().open(MQTT_5).timeout(Duration.ofSeconds(30));
-    socket.connect(cluster.node(node).clients().id(), how);
+    socket.connect(cluster.node(node).clients().id(), customizer);
     return socket;
   }
 
@@ -58,16 +58,16 @@ class CrossingTest {
     while (!all.contains(last)) {
       all.add(text(socket.receive()));
     }
-    all.removeIf(one -> one.startsWith(PROBE));
+    all.removeIf(payload -> payload.startsWith(PROBE));
     return all;
   }
 
   @Test
   void a_message_that_a_broken_link_loses_takes_the_log() {
-    MqttSocket near = connected(0, how -> how).subscribe("t", 1);
+    MqttSocket localSubscriber = connected(0, options -> options).subscribe("t", 1);
     CompletableFuture<Boolean> stall = cluster.bus.stall("n1", "n2");
     publisher.sendPublish("t", "lost", 1, 1_000);
-    assertThat(text(near.receive())).isEqualTo("lost");
+    assertThat(text(localSubscriber.receive())).isEqualTo("lost");
 
     cluster.bus.cut("n1", "n2");
     stall.complete(true);
@@ -77,7 +77,7 @@ class CrossingTest {
     publisher.expectAck(PacketType.PUBACK, 1_000);
     assertThat(cluster.log.contains("lost")).isTrue();
     assertThat(receivedUpTo("next", subscriber)).containsExactly("lost", "next");
-    assertThat(text(near.receive())).isEqualTo("next");
+    assertThat(text(localSubscriber.receive())).isEqualTo("next");
   }
 
   @Test
@@ -108,10 +108,10 @@ class CrossingTest {
 
   @Test
   void a_will_does_not_overtake_a_message_on_the_link() {
-    MqttSocket near = connected(0, how -> how).subscribe("t", 1);
+    MqttSocket localSubscriber = connected(0, options -> options).subscribe("t", 1);
     CompletableFuture<Boolean> stall = cluster.bus.stall("n1", "n2");
     publisher.sendPublish("t", "last", 1, 1_000);
-    assertThat(text(near.receive())).isEqualTo("last");
+    assertThat(text(localSubscriber.receive())).isEqualTo("last");
 
     publisher.cut();
 

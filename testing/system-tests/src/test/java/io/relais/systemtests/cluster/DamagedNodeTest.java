@@ -125,7 +125,7 @@ class DamagedNodeTest {
   private void queueMessagesAlone() {
     cluster.startAlone("n1", Map.of());
     cluster.connect("n1", "subscriber", Connecting::persistent).subscribe("t", 1).disconnect();
-    MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+    MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);
     for (int i = 0; i < MESSAGES; i++) {
       publisher.publish("t", payload(i), 1);
     }

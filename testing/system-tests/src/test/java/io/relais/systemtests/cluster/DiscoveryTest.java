@@ -43,7 +43,7 @@ class DiscoveryTest {
     cluster.awaitReady("r-0", "r-1");
     cluster.ctl("r-1", "add", "r-2");
     cluster.awaitReady("r-2");
-    cluster.connect("r-0", "first", how -> how).publishRetained("kept", "from before", 1);
+    cluster.connect("r-0", "first", options -> options).publishRetained("kept", "from before", 1);
 
     // One node gets a new address, and another one gets its old one.
     cluster.kill("r-1");
@@ -53,7 +53,12 @@ class DiscoveryTest {
     launch("r-2");
     cluster.awaitReady("r-1", "r-2");
 
-    assertThat(text(cluster.connect("r-1", "second", how -> how).subscribe("kept", 1).receive()))
+    assertThat(
+            text(
+                cluster
+                    .connect("r-1", "second", options -> options)
+                    .subscribe("kept", 1)
+                    .receive()))
         .isEqualTo("from before");
     await()
         .atMost(TIMEOUT)
@@ -80,8 +85,15 @@ class DiscoveryTest {
     cluster.awaitOutput("r-1", "continues with its last known address");
     cluster.kill("r-0");
 
-    cluster.connect("r-1", "publisher", how -> how).publishRetained("kept", "without DNS", 1);
-    assertThat(text(cluster.connect("r-2", "reader", how -> how).subscribe("kept", 1).receive()))
+    cluster
+        .connect("r-1", "publisher", options -> options)
+        .publishRetained("kept", "without DNS", 1);
+    assertThat(
+            text(
+                cluster
+                    .connect("r-2", "reader", options -> options)
+                    .subscribe("kept", 1)
+                    .receive()))
         .isEqualTo("without DNS");
   }
 

@@ -34,7 +34,7 @@ class ExternalLogTest {
       use(both, 1);
       cluster.create("n1", "n2");
       cluster.connect("n2", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
-      MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+      MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);
       publisher.send(
           new Packet.Publish(false, 1, false, "t", 1, level("replicated"), new byte[] {'a'}));
       assertThat(publisher.expect(Packet.Puback.class).properties()).isEqualTo(level("received"));
@@ -57,7 +57,7 @@ class ExternalLogTest {
             .contains("has lost it. Acknowledged messages may be lost");
       }
       cluster.create("n1", "n2");
-      cluster.connect("n2", "publisher", how -> how).publish("t", "b", 1);
+      cluster.connect("n2", "publisher", options -> options).publish("t", "b", 1);
       MqttSocket keeper = cluster.connect("n1", "keeper", Connecting::persistent);
       assertThat(text(keeper.receive()) + text(keeper.receive())).isEqualTo("ab");
       await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("log-lost"));
@@ -76,7 +76,7 @@ class ExternalLogTest {
       use(server.url(), 0);
       cluster.create("n1", "n2");
       cluster.kill("n1");
-      cluster.connect("n2", "publisher", how -> how).publishRetained("t", "kept", 1);
+      cluster.connect("n2", "publisher", options -> options).publishRetained("t", "kept", 1);
       await().atMost(TIMEOUT).until(() -> "leader".equals(cluster.status("n2", "role").get("n2")));
 
       DataDirectory.delete(cluster.home().resolve("n1"));
@@ -112,12 +112,12 @@ class ExternalLogTest {
   }
 
   private String retained(String node) {
-    return text(cluster.connect(node, "reader", how -> how).subscribe("t", 1).receive());
+    return text(cluster.connect(node, "reader", options -> options).subscribe("t", 1).receive());
   }
 
-  private static void assertRefused(String why, ServerProcess node) {
+  private static void assertRefused(String reason, ServerProcess node) {
     assertThat(node.awaitEnd(TIMEOUT)).as(node.output()).isEqualTo(1);
-    assertThat(node.output()).contains(why);
+    assertThat(node.output()).contains(reason);
   }
 
   private static Properties level(String level) {

@@ -93,22 +93,22 @@ class JoiningTest {
     return node.clients().connected(version);
   }
 
-  private void publish(String at, String message) {
-    try (MqttSocket publisher = connected(at, MQTT_5)) {
+  private void publish(String node, String message) {
+    try (MqttSocket publisher = connected(node, MQTT_5)) {
       publisher.publish(TOPIC, message, 1);
       publisher.disconnect();
     }
   }
 
   /// The persistent session that must miss nothing.
-  private MqttSocket keeper(String at) {
-    MqttSocket keeper = Objects.requireNonNull(nodes.get(at)).clients().open(MQTT_5);
+  private MqttSocket keeper(String node) {
+    MqttSocket keeper = Objects.requireNonNull(nodes.get(node)).clients().open(MQTT_5);
     keeper.connect("keeper", Connecting::persistent);
     return keeper;
   }
 
-  private void expectKept(String at, String... messages) {
-    MqttSocket keeper = keeper(at);
+  private void expectKept(String node, String... messages) {
+    MqttSocket keeper = keeper(node);
     for (String message : messages) {
       assertThat(text(keeper.receive())).isEqualTo(message);
     }
@@ -140,12 +140,12 @@ class JoiningTest {
     stop("n1");
     DataDirectory.delete(data("n3"));
 
-    CompletableFuture<EmbeddedRelais> away = starting("n2");
+    CompletableFuture<EmbeddedRelais> outdated = starting("n2");
     CompletableFuture<EmbeddedRelais> emptied = starting("n3");
-    assertThatThrownBy(() -> CompletableFuture.anyOf(away, emptied).get(4, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> CompletableFuture.anyOf(outdated, emptied).get(4, TimeUnit.SECONDS))
         .isInstanceOf(TimeoutException.class);
     start("n1");
-    nodes.put("n2", away.join());
+    nodes.put("n2", outdated.join());
     nodes.put("n3", emptied.join());
 
     expectKept("n3", "only n1 and n3 have it");
@@ -185,7 +185,7 @@ class JoiningTest {
     Objects.requireNonNull(nodes.get("n1"))
         .clients()
         .open(MQTT_5)
-        .sendConnect("x", how -> how.username("x").password("wrong"))
+        .sendConnect("x", options -> options.username("x").password("wrong"))
         .expectRefused(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
   }
 
@@ -199,8 +199,8 @@ class JoiningTest {
     EmbeddedRelais alone = Objects.requireNonNull(nodes.get("n1"));
     MqttSocket newer = alone.clients().open(MQTT_5);
     MqttSocket older = alone.clients().open(MQTT_3_1_1);
-    newer.sendConnect("newer", how -> how);
-    older.sendConnect("older", how -> how);
+    newer.sendConnect("newer", options -> options);
+    older.sendConnect("older", options -> options);
 
     newer.expectClosed(STORE_MAX);
     older.expectClosed(STORE_MAX);

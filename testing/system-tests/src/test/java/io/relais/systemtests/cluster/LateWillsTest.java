@@ -24,7 +24,9 @@ class LateWillsTest {
     connect("n2", "killed-back");
     connect("n2", "killed-gone");
     // Older than the end of the node, so it does not replace the will.
-    cluster.connect("n3", "controller", how -> how).publishRetained("state/killed-gone", "busy", 1);
+    cluster
+        .connect("n3", "controller", options -> options)
+        .publishRetained("state/killed-gone", "busy", 1);
 
     cluster.ctl("n3", "drain", "n1");
     drained.expectClosed();
@@ -33,7 +35,7 @@ class LateWillsTest {
     connect("n3", "killed-back");
 
     MqttSocket watcher =
-        cluster.connect("n3", "watcher", how -> how).subscribe("state/killed-gone", 1);
+        cluster.connect("n3", "watcher", options -> options).subscribe("state/killed-gone", 1);
     await().atMost(TIMEOUT).until(() -> MqttSocket.text(watcher.receive()).equals("offline"));
     assertThat(retained())
         .containsExactly(
@@ -46,15 +48,17 @@ class LateWillsTest {
   private MqttSocket connect(String node, String device) {
     return cluster
         .connect(
-            node, device + "-on-" + node, how -> how.will("state/" + device, "offline", 1, true))
+            node,
+            device + "-on-" + node,
+            options -> options.will("state/" + device, "offline", 1, true))
         .publishRetained("state/" + device, "online", 1);
   }
 
   private List<String> retained() {
-    MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("state/#", 0);
+    MqttSocket reader = cluster.connect("n3", "reader", options -> options).subscribe("state/#", 0);
     return Stream.generate(reader::receive)
         .limit(4)
-        .map(one -> one.topic() + " " + MqttSocket.text(one))
+        .map(message -> message.topic() + " " + MqttSocket.text(message))
         .toList();
   }
 }

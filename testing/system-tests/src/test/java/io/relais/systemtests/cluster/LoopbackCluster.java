@@ -110,9 +110,9 @@ public final class LoopbackCluster implements AutoCloseable {
   }
 
   /// See [ProcessCluster#connect].
-  MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> how) {
+  MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> customizer) {
     return ProcessCluster.connect(
-        () -> node(name).clients().open(MQTT_5).timeout(TIMEOUT), clientId, how);
+        () -> node(name).clients().open(MQTT_5).timeout(TIMEOUT), clientId, customizer);
   }
 
   @Override

@@ -34,13 +34,13 @@ class LostDisksTest {
   void each_disk_is_replaced_once_and_then_a_backup_is_restored() throws IOException {
     Path backup = home.resolve("backup.zip");
     try (var cluster = new LoopbackCluster(home, RULE)) {
-      publish(cluster.connect("n1", "publisher", how -> how));
+      publish(cluster.connect("n1", "publisher", options -> options));
       for (String name : ALL) {
         awaitAllRows(cluster.api(name));
         cluster.stop(name);
         DataDirectory.delete(home.resolve(name));
         cluster.start(name);
-        publish(cluster.connect(name, "publisher", how -> how));
+        publish(cluster.connect(name, "publisher", options -> options));
         awaitAllRows(cluster.api(name));
       }
       Stream.of(ALL).map(cluster::api).forEach(this::awaitAllRows);

@@ -31,9 +31,11 @@ class MaintenanceTest {
   @Test
   void a_new_cluster_closes_connections_without_a_packet_and_keeps_sessions_and_wills() {
     try (var cluster = new LoopbackCluster(folder)) {
-      MqttSocket watcher = cluster.connect("n2", "watcher", how -> how).subscribe("wills", 1);
+      MqttSocket watcher =
+          cluster.connect("n2", "watcher", options -> options).subscribe("wills", 1);
       MqttSocket device =
-          cluster.connect("n1", "device", how -> how.persistent().will("wills", "gone", 1, false));
+          cluster.connect(
+              "n1", "device", options -> options.persistent().will("wills", "gone", 1, false));
       Api api = cluster.api("n1");
 
       soon(() -> api.put("/api/v1/nodes/n1/drain", "").is(204));
@@ -41,7 +43,7 @@ class MaintenanceTest {
       device.expectClosed();
       assertThat(open(cluster, "n3", MQTT_5).connect("device", Connecting::persistent))
           .matches(Packet.Connack::sessionPresent);
-      watcher.expectNothingFrom(cluster.connect("n3", "other", how -> how));
+      watcher.expectNothingFrom(cluster.connect("n3", "other", options -> options));
       sendConnect(cluster, "n1", MQTT_5).expectClosed();
       sendConnect(cluster, "n1", MQTT_3_1_1).expectClosed();
       assertThat(api.get("/api/v1/clients/late/timeline").body()).contains("this node is draining");
@@ -61,7 +63,7 @@ class MaintenanceTest {
     try (var cluster =
         new LoopbackCluster(
             folder, SETTING + "=mqtt-5", "listeners.0.name=acme", "tenants.acme.listeners=acme")) {
-      MqttSocket device = cluster.connect("n1", "device", how -> how);
+      MqttSocket device = cluster.connect("n1", "device", options -> options);
 
       soon(() -> cluster.api("n1").put("/api/v1/nodes/n1/drain", "").is(204));
 
@@ -92,7 +94,7 @@ class MaintenanceTest {
 
   private static MqttSocket sendConnect(
       LoopbackCluster cluster, String node, ProtocolVersion version) {
-    return open(cluster, node, version).sendConnect("late", how -> how);
+    return open(cluster, node, version).sendConnect("late", options -> options);
   }
 
   private static MqttSocket open(LoopbackCluster cluster, String node, ProtocolVersion version) {

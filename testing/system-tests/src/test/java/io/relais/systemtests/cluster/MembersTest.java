@@ -81,7 +81,9 @@ class MembersTest {
   }
 
   private static List<String> alarms(Api api) {
-    return items(api, "/api/v1/alarms").stream().map(one -> one.get("name").asString()).toList();
+    return items(api, "/api/v1/alarms").stream()
+        .map(alarm -> alarm.get("name").asString())
+        .toList();
   }
 
   private static List<JsonNode> items(Api api, String path) {

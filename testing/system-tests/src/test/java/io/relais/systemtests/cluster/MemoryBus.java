@@ -43,24 +43,24 @@ public final class MemoryBus {
   }
 
   /// Breaks the link between two nodes. What is on its way is lost.
-  synchronized void cut(String one, String other) {
-    End end = started.get(one);
+  synchronized void cut(String node, String other) {
+    End end = started.get(node);
     Way way = end == null ? null : end.ways.get(other);
     if (way != null) {
-      Way back = requireNonNull(way.to.ways.get(one));
+      Way back = requireNonNull(way.to.ways.get(node));
       way.cut();
       back.cut();
     }
   }
 
-  synchronized void open(String one, String other) {
-    End from = started.get(one);
+  synchronized void open(String node, String other) {
+    End from = started.get(node);
     End to = started.get(other);
     if (from != null && to != null && from != to && !from.ways.containsKey(other)) {
-      var there = new Way(from, to);
+      var forward = new Way(from, to);
       var back = new Way(to, from);
-      there.open(back);
-      back.open(there);
+      forward.open(back);
+      back.open(forward);
     }
   }
 
@@ -139,9 +139,9 @@ public final class MemoryBus {
     @Nullable Receiver receiver;
     volatile @Nullable UnaryOperator<byte[]> answers;
 
-    End(String own) {
-      this.own = own;
-      others.remove(own);
+    End(String localNode) {
+      this.own = localNode;
+      others.remove(localNode);
     }
 
     @Override
@@ -171,21 +171,21 @@ public final class MemoryBus {
     }
 
     @Override
-    public byte[] ask(String node, byte[] question) throws IOException {
-      UnaryOperator<byte[]> by;
+    public byte[] ask(String node, byte[] request) throws IOException {
+      UnaryOperator<byte[]> handler;
       synchronized (MemoryBus.this) {
         Way way = ways.get(node);
-        by = way == null ? null : way.to.answers;
+        handler = way == null ? null : way.to.answers;
       }
-      if (by == null) {
+      if (handler == null) {
         throw new IOException(node + " does not answer");
       }
-      return by.apply(question);
+      return handler.apply(request);
     }
 
     @Override
-    public void answerBy(UnaryOperator<byte[]> by) {
-      answers = by;
+    public void answerBy(UnaryOperator<byte[]> handler) {
+      answers = handler;
     }
 
     @Override

@@ -148,7 +148,10 @@ public final class MemoryLog {
       synchronized (entries) {
         return isCutOff()
             ? null
-            : nodes.keySet().stream().filter(one -> !cutOff.contains(one)).findFirst().orElse(null);
+            : nodes.keySet().stream()
+                .filter(candidate -> !cutOff.contains(candidate))
+                .findFirst()
+                .orElse(null);
       }
     }
 
@@ -160,15 +163,15 @@ public final class MemoryLog {
 
     private void offer(byte[] entry) {
       synchronized (entries) {
-        int luck = losses.nextInt(100);
-        if (isCutOff() || loses && luck == 0) {
+        int roll = losses.nextInt(100);
+        if (isCutOff() || loses && roll == 0) {
           return;
         }
         entries.add(entry);
         if (straggler != null) {
           entries.add(straggler);
         }
-        straggler = luck == 1 ? entry : null;
+        straggler = roll == 1 ? entry : null;
         entries.notifyAll();
       }
     }

@@ -105,33 +105,33 @@ class NodeTlsTest {
 
   @Test
   void a_renewed_certificate_is_refused_with_the_old_key() throws Exception {
-    Path made = certificates("made");
-    byte[] old = Files.readAllBytes(made.resolve("cluster-n1.key"));
+    Path current = certificates("made");
+    byte[] old = Files.readAllBytes(current.resolve("cluster-n1.key"));
     certificates("made", "--renew");
-    Files.write(made.resolve("cluster-n1.key"), old);
+    Files.write(current.resolve("cluster-n1.key"), old);
 
-    assertThatThrownBy(() -> ClusterCertificates.read(files(made, "n1")))
+    assertThatThrownBy(() -> ClusterCertificates.read(files(current, "n1")))
         .hasMessageContaining("cluster-n1.key: the key does not match the first certificate in");
   }
 
   @Test
   void nodes_trust_each_other_at_each_step_to_a_new_authority() throws Exception {
-    Path made = certificates("made");
-    Path old = copy(made, made, "old");
-    Files.delete(made.resolve("cluster-ca.key")); // as earlier versions have left it
+    Path current = certificates("made");
+    Path old = copy(current, current, "old");
+    Files.delete(current.resolve("cluster-ca.key")); // as earlier versions have left it
     certificates("made", "--new-authority");
-    Path first = copy(made, old, "first");
-    Path second = copy(made, made, "second");
+    Path first = copy(current, old, "first");
+    Path second = copy(current, current, "second");
     certificates("made", "--drop-old-authority");
-    Path third = copy(made, made, "third");
+    Path third = copy(current, current, "third");
     certificates("made", "--renew");
 
-    List<Path> steps = List.of(old, first, second, third, made);
+    List<Path> steps = List.of(old, first, second, third, current);
     for (int i = 1; i < steps.size(); i++) {
       assertThat(talk(steps.get(i - 1), steps.get(i))).isEqualTo("I am n2");
     }
     assertThatThrownBy(() -> talk(old, third)).isInstanceOf(IOException.class);
-    assertThat(Files.mismatch(third.resolve("cluster-n1.crt"), made.resolve("cluster-n1.crt")))
+    assertThat(Files.mismatch(third.resolve("cluster-n1.crt"), current.resolve("cluster-n1.crt")))
         .isPositive();
   }
 
@@ -144,12 +144,12 @@ class NodeTlsTest {
     return into;
   }
 
-  private String talk(Path ofFirst, Path ofSecond) throws IOException {
+  private String talk(Path firstCertificates, Path secondCertificates) throws IOException {
     for (String node : List.of("n1", "n2")) {
       members.put(node, InetSocketAddress.createUnresolved("127.0.0.1", ServerProcess.freePort()));
     }
-    try (Peers first = open("n1", ClusterCertificates.read(files(ofFirst, "n1")));
-        Peers _ = open("n2", ClusterCertificates.read(files(ofSecond, "n2")))) {
+    try (Peers first = open("n1", ClusterCertificates.read(files(firstCertificates, "n1")));
+        Peers _ = open("n2", ClusterCertificates.read(files(secondCertificates, "n2")))) {
       return first.about("n2");
     }
   }

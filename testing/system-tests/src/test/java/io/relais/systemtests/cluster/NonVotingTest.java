@@ -52,6 +52,6 @@ class NonVotingTest {
   }
 
   private void publish(String node, String payload) {
-    cluster.connect(node, "publisher", how -> how).publish("t", payload, 1).disconnect();
+    cluster.connect(node, "publisher", options -> options).publish("t", payload, 1).disconnect();
   }
 }

@@ -22,7 +22,8 @@ class OnceTest {
         var clients = new Clients(cluster)) {
       List<MqttSocket> watchers =
           Stream.generate(() -> clients.connected(MQTT_5)).limit(3).toList();
-      watchers.forEach(one -> one.subscribe("$events/client/connected", 0).subscribe("later", 1));
+      watchers.forEach(
+          watcher -> watcher.subscribe("$events/client/connected", 0).subscribe("later", 1));
 
       MqttSocket publisher = clients.connected(MQTT_5).publish("$delayed/1/later", "x", 1);
 

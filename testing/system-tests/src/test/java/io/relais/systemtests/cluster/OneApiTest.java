@@ -170,8 +170,8 @@ class OneApiTest {
     assertThat(Stream.of(first, rest).map(page -> page.at("/items/0/node").asString()))
         .containsExactlyInAnyOrder("n2", "n3");
     assertThat(get("drops/reasons").get("items"))
-        .filteredOn(one -> one.get("reason").asString().equals("queue-full"))
-        .extracting(one -> one.get("count").asInt())
+        .filteredOn(item -> item.get("reason").asString().equals("queue-full"))
+        .extracting(item -> item.get("count").asInt())
         .containsExactly(2);
   }
 
@@ -267,7 +267,7 @@ class OneApiTest {
                     () -> {
                       live.publish("live", "hello", 1);
                       assertThat(events)
-                          .anyMatch(one -> one.contains("PUBACK") && one.contains(node));
+                          .anyMatch(event -> event.contains("PUBACK") && event.contains(node));
                     });
               });
     }
@@ -323,15 +323,16 @@ class OneApiTest {
   }
 
   private static MqttSocket connect(Clients clients, String id) {
-    return connect(clients, id, how -> how);
+    return connect(clients, id, options -> options);
   }
 
-  private static MqttSocket connect(Clients clients, String id, UnaryOperator<Connecting> how) {
-    return ProcessCluster.connect(() -> clients.open(MQTT_5).timeout(TIMEOUT), id, how);
+  private static MqttSocket connect(
+      Clients clients, String id, UnaryOperator<Connecting> customizer) {
+    return ProcessCluster.connect(() -> clients.open(MQTT_5).timeout(TIMEOUT), id, customizer);
   }
 
   private static MqttSocket persistent(Clients clients, String id, String filter) {
-    return connect(clients, id, how -> how.sessionExpiry(3_600)).subscribe(filter, 1);
+    return connect(clients, id, options -> options.sessionExpiry(3_600)).subscribe(filter, 1);
   }
 
   private static String recording(String trace) {
@@ -347,7 +348,7 @@ class OneApiTest {
   }
 
   private static List<String> column(String path, String field) {
-    return get(path).get("items").valueStream().map(one -> one.get(field).asString("")).toList();
+    return get(path).get("items").valueStream().map(item -> item.get(field).asString("")).toList();
   }
 
   private static void soon(ThrowingRunnable check) {

@@ -99,7 +99,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   /// The setting for a cluster of these nodes.
   public String members(String... names) {
     return Stream.of(names)
-        .map(one -> one + "=" + address(one))
+        .map(name -> name + "=" + address(name))
         .collect(Collectors.joining(",", "cluster.members=", ""));
   }
 
@@ -249,26 +249,26 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   }
 
   /// An MQTT 5 client. It tries again while the nodes elect a leader.
-  public MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> how) {
-    return connect(() -> open(name, MQTT_5), clientId, how);
+  public MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> customizer) {
+    return connect(() -> open(name, MQTT_5), clientId, customizer);
   }
 
   /// The same for any cluster. On a busy machine, its nodes can lose their leader at any time.
   public static MqttSocket connect(
-      Supplier<MqttSocket> open, String clientId, UnaryOperator<Connecting> how) {
+      Supplier<MqttSocket> open, String clientId, UnaryOperator<Connecting> customizer) {
     return await()
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .atMost(TIMEOUT)
         .until(
-            () -> open.get().sendConnect(clientId, how),
+            () -> open.get().sendConnect(clientId, customizer),
             client -> {
-              Packet answer = client.expectPacketOrClosed();
-              if (answer == null) {
+              Packet response = client.expectPacketOrClosed();
+              if (response == null) {
                 return false;
               }
-              assertThat(answer).isInstanceOf(Packet.Connack.class);
-              ReasonCode reason = ((Packet.Connack) answer).reason();
+              assertThat(response).isInstanceOf(Packet.Connack.class);
+              ReasonCode reason = ((Packet.Connack) response).reason();
               assertThat(reason).isIn(ReasonCode.SUCCESS, ReasonCode.SERVER_UNAVAILABLE);
               return reason == ReasonCode.SUCCESS;
             });
@@ -373,8 +373,8 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   /// Stops all nodes and deletes their data. Call it if the cluster is not a registered extension.
   public void stopAll() throws Exception {
     nodes.keySet().forEach(this::kill);
-    for (AutoCloseable one : opened) {
-      one.close();
+    for (AutoCloseable resource : opened) {
+      resource.close();
     }
     embedded.keySet().parallelStream().forEach(this::stop);
     DataDirectory.delete(home);

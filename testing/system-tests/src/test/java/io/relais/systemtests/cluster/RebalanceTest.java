@@ -44,24 +44,28 @@ class RebalanceTest {
                     "listeners.0.bind=127.0.0.1:" + ServerProcess.freePort()))) {
       cluster.start("n1", "n2", "n3");
       Api api = cluster.api("n1");
-      InetSocketAddress empty = cluster.node("n2").tcp();
+      InetSocketAddress emptyNodeAddress = cluster.node("n2").tcp();
       soon(() -> api.put("/api/v1/nodes/n3/drain", "").is(204)); // it stays out
       soon(() -> api.put("/api/v1/nodes/n2/drain", "").is(204));
-      assertThatThrownBy(() -> new Socket(empty.getAddress(), empty.getPort()).close())
+      assertThatThrownBy(
+              () -> new Socket(emptyNodeAddress.getAddress(), emptyNodeAddress.getPort()).close())
           .isInstanceOf(ConnectException.class);
       Map<String, MqttSocket> devices = new TreeMap<>();
       for (int i = 0; i < 9; i++) {
         devices.put(
             "d" + i,
             cluster
-                .connect("n1", "d" + i, how -> how.persistent().will("wills", "gone", 1, false))
+                .connect(
+                    "n1", "d" + i, options -> options.persistent().will("wills", "gone", 1, false))
                 .subscribe("news", 1));
       }
       api.delete("/api/v1/nodes/n2/drain").is(204);
       await()
           .ignoreExceptionsInstanceOf(ConnectException.class)
-          .untilAsserted(() -> new Socket(empty.getAddress(), empty.getPort()).close());
-      MqttSocket watcher = cluster.connect("n2", "watcher", how -> how).subscribe("wills", 1);
+          .untilAsserted(
+              () -> new Socket(emptyNodeAddress.getAddress(), emptyNodeAddress.getPort()).close());
+      MqttSocket watcher =
+          cluster.connect("n2", "watcher", options -> options).subscribe("wills", 1);
 
       cluster.api("n2").post("/api/v1/cluster/rebalance?perSecond=3", "").is(200);
 
@@ -80,7 +84,7 @@ class RebalanceTest {
               Packet.Disconnect end = (Packet.Disconnect) next;
               assertThat(end.reason()).isEqualTo(ReasonCode.USE_ANOTHER_SERVER);
               assertThat(end.properties().string(Property.SERVER_REFERENCE))
-                  .isEqualTo("127.0.0.1:" + empty.getPort());
+                  .isEqualTo("127.0.0.1:" + emptyNodeAddress.getPort());
               device.close();
               MqttSocket returned = cluster.connect("n2", id, Connecting::persistent);
               assertThat(returned.receive().topic()).isEqualTo("news");
@@ -105,7 +109,7 @@ class RebalanceTest {
     try (var cluster = new LoopbackCluster(folder);
         var commands = new WarmProgram(folder, Map.of("RELAIS_KEY", key(cluster)), null)) {
       for (int i = 0; i < 12; i++) {
-        cluster.connect("n1", "d" + i, how -> how.keepAlive(0));
+        cluster.connect("n1", "d" + i, options -> options.keepAlive(0));
       }
       String url = "--url=http://127.0.0.1:" + cluster.node("n2").api().getPort();
 

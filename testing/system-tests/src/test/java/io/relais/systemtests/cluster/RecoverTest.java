@@ -35,7 +35,7 @@ class RecoverTest {
         "cluster.tls.key=" + certs.resolve("cluster-all.key"));
     cluster.create(ALL);
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
-    cluster.connect("n2", "publisher", how -> how).publishNumbers("t", 0, 200);
+    cluster.connect("n2", "publisher", options -> options).publishNumbers("t", 0, 200);
     Stream.of(ALL).forEach(cluster::kill);
     DataDirectory.delete(cluster.home().resolve("n1"));
     DataDirectory.delete(cluster.home().resolve("n3"));
@@ -46,9 +46,9 @@ class RecoverTest {
     Path data = cluster.home().resolve("n2");
     assertThat(StoreFiles.check(data).contents().queuedMessages()).isEqualTo(200);
 
-    String said = cluster.run("cluster", "recover", data.toString());
+    String output = cluster.run("cluster", "recover", data.toString());
 
-    assertThat(said).containsPattern("queued messages +200").contains("n1 or n3");
+    assertThat(output).containsPattern("queued messages +200").contains("n1 or n3");
     cluster.launch("n2", ALL);
     cluster.awaitReady(ALL);
     MqttSocket keeper = cluster.connect("n3", "keeper", Connecting::persistent);
@@ -65,7 +65,7 @@ class RecoverTest {
   @Test
   void a_node_that_was_recovered_by_mistake_does_not_stop_the_others() {
     cluster.create(ALL);
-    cluster.connect("n1", "publisher", how -> how).publishRetained("t", "kept", 1);
+    cluster.connect("n1", "publisher", options -> options).publishRetained("t", "kept", 1);
     Stream.of(ALL).forEach(cluster::kill);
     cluster.run("cluster", "recover", cluster.home().resolve("n3").toString());
     cluster.launch("n3", ALL);
@@ -76,35 +76,35 @@ class RecoverTest {
 
     cluster.awaitReady("n1", "n2");
     cluster.awaitOutput("n3", "belongs to a different cluster");
-    MqttSocket reader = cluster.connect("n2", "reader", how -> how).subscribe("t", 1);
+    MqttSocket reader = cluster.connect("n2", "reader", options -> options).subscribe("t", 1);
     assertThat(text(reader.receive())).isEqualTo("kept");
   }
 
   @Test
   void the_log_alone_is_enough_and_an_entry_can_be_left_out() throws IOException {
     cluster.create("n1");
-    MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+    MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);
     publisher.publishRetained("good", "kept", 1).publishRetained("bad", "deadly", 1);
     cluster.kill("n1");
     Path data = cluster.home().resolve("n1");
     DataDirectory.delete(data.resolve("state"));
     Commands.run("cp", "-a", data.toString(), data + "-copy");
-    String whole = cluster.run("cluster", "recover", data + "-copy");
+    String fullRecovery = cluster.run("cluster", "recover", data + "-copy");
     String last =
         Pattern.compile("up to entry (\\d+)")
-            .matcher(whole)
+            .matcher(fullRecovery)
             .results()
             .findFirst()
             .orElseThrow()
             .group(1);
 
-    String said = cluster.run("cluster", "recover", "--skip", last, "--set", "data=" + data);
+    String output = cluster.run("cluster", "recover", "--skip", last, "--set", "data=" + data);
 
-    assertThat(whole).containsPattern("retained messages +2").contains("a cluster of one");
-    assertThat(said)
+    assertThat(fullRecovery).containsPattern("retained messages +2").contains("a cluster of one");
+    assertThat(output)
         .contains("Skipped entry " + last + " of the log, from n1, with the commands {Append=1}");
     cluster.startAlone("n1", Map.of());
-    MqttSocket reader = cluster.connect("n1", "reader", how -> how).subscribe("#", 1);
+    MqttSocket reader = cluster.connect("n1", "reader", options -> options).subscribe("#", 1);
     assertThat(text(reader.receive())).isEqualTo("kept");
     assertThat(cluster.api("n1").get("/api/v1/retained").get("items")).hasSize(1);
   }

@@ -61,14 +61,17 @@ class SickNodeTest {
 
     cluster.launch("n2", ALL);
     cluster.awaitReady("n1", "n2");
-    MqttSocket reader = cluster.connect("n1", "reader", how -> how);
+    MqttSocket reader = cluster.connect("n1", "reader", options -> options);
     assertThat(text(reader.subscribe("second", 1).receive())).isEqualTo("kept");
     assertThat(cluster.status("n1", "state")).containsValue("ready").doesNotContainValue("gone");
   }
 
   private void retainAlone(String topic) {
     cluster.startAlone("n1", Map.of());
-    cluster.connect("n1", "publisher", how -> how).publishRetained(topic, "kept", 1).disconnect();
+    cluster
+        .connect("n1", "publisher", options -> options)
+        .publishRetained(topic, "kept", 1)
+        .disconnect();
     cluster.node("n1").process().terminate();
   }
 
@@ -76,7 +79,7 @@ class SickNodeTest {
   void a_leader_whose_disk_hangs_hands_over_and_publishers_slow_down_for_a_slow_follower()
       throws IOException {
     FaultyDisk disk = startWithFaultyDiskOnN3();
-    MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+    MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);
     String megabyte = "x".repeat(1_000_000);
 
     handsOverWhenItsDiskHangs(disk, publisher);
@@ -99,7 +102,7 @@ class SickNodeTest {
 
     disk.heal();
     publisher.publishRetained("t", "last", 1);
-    MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("t", 1);
+    MqttSocket reader = cluster.connect("n3", "reader", options -> options).subscribe("t", 1);
     await().pollInSameThread().atMost(TIMEOUT).until(() -> text(reader.receive()).equals("last"));
     assertThat(cluster.node("n3").output()).doesNotContain("so far behind");
   }
@@ -108,7 +111,7 @@ class SickNodeTest {
   void a_full_follower_steps_aside_while_the_others_are_a_majority_and_catches_up_later()
       throws IOException {
     FaultyDisk disk = startWithFaultyDiskOnN3();
-    MqttSocket publisher = cluster.connect("n1", "publisher", how -> how);
+    MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);
 
     disk.free(100 << 20);
 
@@ -131,7 +134,7 @@ class SickNodeTest {
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
-              MqttSocket refused = cluster.connect("n3", "refused", how -> how);
+              MqttSocket refused = cluster.connect("n3", "refused", options -> options);
               refused.send(
                   new Packet.Publish(false, 1, true, "other", 1, Properties.NONE, new byte[1]));
               assertThat(refused.expect(Packet.Puback.class).reason())
@@ -140,15 +143,15 @@ class SickNodeTest {
 
     disk.heal();
     cluster.awaitOutput("n3", "Relais accepts all messages");
-    MqttSocket reader = cluster.connect("n3", "reader", how -> how).subscribe("t", 1);
+    MqttSocket reader = cluster.connect("n3", "reader", options -> options).subscribe("t", 1);
     assertThat(text(reader.receive())).isEqualTo("without n3");
   }
 
   @Test
   void an_alarm_names_the_follower_that_delays_subscriptions() throws IOException {
     FaultyDisk disk = startWithFaultyDiskOnN3();
-    MqttSocket publisher = cluster.connect("n3", "publisher", how -> how);
-    MqttSocket subscriber = cluster.connect("n1", "subscriber", how -> how);
+    MqttSocket publisher = cluster.connect("n3", "publisher", options -> options);
+    MqttSocket subscriber = cluster.connect("n1", "subscriber", options -> options);
 
     disk.slowSyncs(Duration.ofMillis(400));
 

@@ -67,9 +67,10 @@ class ThreeNodesTest {
 
     connected(1).publish(topic, "one", 1);
     connected(2).publish(topic, "two", 2);
-    MqttSocket back = persistent(1, id);
+    MqttSocket reconnected = persistent(1, id);
 
-    assertThat(List.of(text(back.receive()), text(back.receive()))).containsExactly("one", "two");
+    assertThat(List.of(text(reconnected.receive()), text(reconnected.receive())))
+        .containsExactly("one", "two");
   }
 
   @Test
@@ -128,7 +129,7 @@ class ThreeNodesTest {
       String id = clients.getFirst().id();
       ids.add(id);
       MqttSocket socket = clients.getFirst().open(MQTT_5);
-      socket.sendConnect(id, how -> how.will(topic, "will", 1, false));
+      socket.sendConnect(id, options -> options.will(topic, "will", 1, false));
       socket.close();
     }
     await().until(() -> node.count(Counter.CONNECTIONS_CLOSED) - closedBefore == ids.size());
@@ -264,7 +265,7 @@ class ThreeNodesTest {
     String id = clients.getFirst().id();
     persistent(0, id).subscribe(group, 1).disconnect();
     MqttSocket slow = clients.get(1).open(MQTT_5);
-    slow.connect(clients.get(1).id(), how -> how.property(Property.RECEIVE_MAXIMUM, 5));
+    slow.connect(clients.get(1).id(), options -> options.property(Property.RECEIVE_MAXIMUM, 5));
     slow.subscribe(group, 1);
     MqttSocket publisher = connected(0);
     for (int i = 0; i < 40; i++) {
@@ -336,11 +337,12 @@ class ThreeNodesTest {
   void a_client_that_connects_elsewhere_leaves_the_node_where_it_was() {
     for (boolean persistent : new boolean[] {true, false}) {
       String id = clients.getFirst().id();
-      UnaryOperator<Connecting> how = persistent ? Connecting::persistent : asked -> asked;
+      UnaryOperator<Connecting> customizer =
+          persistent ? Connecting::persistent : options -> options;
       MqttSocket before = clients.getFirst().open(MQTT_5);
-      before.connect(id, how);
+      before.connect(id, customizer);
 
-      clients.getLast().open(MQTT_5).connect(id, how);
+      clients.getLast().open(MQTT_5).connect(id, customizer);
 
       before.expectRefused(ReasonCode.SESSION_TAKEN_OVER);
     }

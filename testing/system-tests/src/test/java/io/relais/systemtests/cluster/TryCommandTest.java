@@ -43,13 +43,13 @@ class TryCommandTest {
       }
       assertThat(lines).as("what it prints").anyMatch(line -> line.contains("kill -9"));
       Process subscriber = relais(command(lines, "sub", "-C", "1"));
-      try (BufferedReader heard = subscriber.inputReader()) {
+      try (BufferedReader subscriberOutput = subscriber.inputReader()) {
         // Published until the subscriber is there.
         while (subscriber.isAlive()) {
           assertThat(relais(command(lines, "pub")).waitFor()).isZero();
           subscriber.waitFor(100, TimeUnit.MILLISECONDS);
         }
-        assertThat(heard.readLine()).isEqualTo("plant/lyon hello");
+        assertThat(subscriberOutput.readLine()).isEqualTo("plant/lyon hello");
       }
 
       // No node becomes ready alone, so they must start again together.

@@ -57,7 +57,7 @@ class UpgradeTest {
     Map<String, String> roles = cluster.status("n1", "role");
     List<String> order =
         Stream.of(ALL)
-            .sorted(Comparator.comparing(one -> "leader".equals(roles.get(one))))
+            .sorted(Comparator.comparing(name -> "leader".equals(roles.get(name))))
             .toList();
     String first = order.getFirst();
 
@@ -78,7 +78,9 @@ class UpgradeTest {
     assertThat(change(cluster.api(first), newKey).body()).contains("relais ctl cluster finalize");
     cluster.api(first).send("POST", "/query?q=CREATE+DATABASE+home", null).is(503);
     cluster.api(first).put("/api/v1/rules/old", Api.json("{'filter': 'old/+'}")).is(204);
-    cluster.connect(first, "edge", how -> how).publish("spBv1.0/g/NBIRTH/e", "\u0018\u0000", 1);
+    cluster
+        .connect(first, "edge", options -> options)
+        .publish("spBv1.0/g/NBIRTH/e", "\u0018\u0000", 1);
     restart(first, previous);
     restart(first, null);
     restart(order.get(1), null);
@@ -136,7 +138,8 @@ class UpgradeTest {
 
     assertThat(settings)
         .allSatisfy(
-            one -> assertThat(change(api, one).body()).contains("relais ctl cluster finalize"));
+            setting ->
+                assertThat(change(api, setting).body()).contains("relais ctl cluster finalize"));
     change(api, sink + "}").is(200);
   }
 
@@ -171,7 +174,7 @@ class UpgradeTest {
     cluster.useBuild(build);
     cluster.start(List.of(cluster.members(ALL)), name);
     for (String node : ALL) {
-      MqttSocket publisher = cluster.connect(node, "publisher", how -> how);
+      MqttSocket publisher = cluster.connect(node, "publisher", options -> options);
       for (int i = 0; i < 5; i++) {
         publisher.publish("t", String.valueOf(published++), 1);
       }

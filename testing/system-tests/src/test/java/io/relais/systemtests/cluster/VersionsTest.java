@@ -25,10 +25,10 @@ class VersionsTest {
         .start(
             () -> {
               while (!server.isClosed()) {
-                try (Socket asking = server.accept()) {
+                try (Socket connection = server.accept()) {
                   new ClusterFormats(99, 98, 99)
-                      .write(new DataOutputStream(asking.getOutputStream()));
-                  asking.getInputStream().readAllBytes();
+                      .write(new DataOutputStream(connection.getOutputStream()));
+                  connection.getInputStream().readAllBytes();
                 } catch (IOException e) {
                   LoggerFactory.getLogger(VersionsTest.class).debug("A connection has ended", e);
                 }

@@ -134,11 +134,11 @@ class AccessConformanceTest {
   void a_wrong_password_is_refused_without_a_word_about_the_session(ProtocolVersion version) {
     String id = clients.id();
     MqttSocket right = clients.open(version);
-    right.connect(id, how -> how.persistent().username("user").password("right"));
+    right.connect(id, options -> options.persistent().username("user").password("right"));
     right.disconnect();
     MqttSocket wrong = clients.open(version);
 
-    wrong.sendConnect(id, how -> how.persistent().username("user").password("wrong"));
+    wrong.sendConnect(id, options -> options.persistent().username("user").password("wrong"));
 
     // The client checks that a refusal has Session Present 0.
     assertThat(wrong.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED)).isNotNull();
@@ -250,22 +250,22 @@ class AccessConformanceTest {
 
   /// Makes the server refuse or miss something in each kind of packet that could explain itself,
   /// and gives what came.
-  private List<Packet> failures(UnaryOperator<Connecting> how) {
+  private List<Packet> failures(UnaryOperator<Connecting> customizer) {
     String topic = clients.topic();
-    MqttSocket socket = clients.connected(MQTT_5, how);
-    List<Packet> came = new ArrayList<>();
+    MqttSocket socket = clients.connected(MQTT_5, customizer);
+    List<Packet> acks = new ArrayList<>();
     socket.sendPublish(topic + "/denied", "no", 1, 1);
-    came.add(socket.expect(Packet.Puback.class));
+    acks.add(socket.expect(Packet.Puback.class));
     socket.sendPublish(topic + "/denied", "no", 2, 2);
-    came.add(socket.expect(Packet.Pubrec.class));
+    acks.add(socket.expect(Packet.Pubrec.class));
     socket.sendPubrec(4242);
-    came.add(socket.expect(Packet.Pubrel.class));
+    acks.add(socket.expect(Packet.Pubrel.class));
     socket.sendPubrel(4243);
-    came.add(socket.expect(Packet.Pubcomp.class));
+    acks.add(socket.expect(Packet.Pubcomp.class));
     socket.sendSubscribe(3, topic + "/denied", 1);
-    came.add(socket.expect(Packet.Suback.class));
-    came.add(socket.unsubscribe("none"));
-    return came;
+    acks.add(socket.expect(Packet.Suback.class));
+    acks.add(socket.unsubscribe("none"));
+    return acks;
   }
 
   @Test
@@ -286,24 +286,25 @@ class AccessConformanceTest {
   })
   void acks_explain_nothing_where_it_would_make_them_too_large() {
     // The client checks the size of each packet.
-    List<Packet> came = failures(how -> how.property(Property.MAXIMUM_PACKET_SIZE, 20L));
+    List<Packet> acks = failures(options -> options.property(Property.MAXIMUM_PACKET_SIZE, 20L));
 
-    assertThat(came).hasSize(6).allMatch(packet -> properties(packet).isEmpty());
+    assertThat(acks).hasSize(6).allMatch(packet -> properties(packet).isEmpty());
   }
 
   @Test
   @Conforms("MQTT-3.1.2-29")
   void acks_explain_nothing_to_a_client_that_does_not_want_it() {
-    List<Packet> came = failures(how -> how.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
+    List<Packet> acks =
+        failures(options -> options.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
 
-    assertThat(came).hasSize(6).allMatch(packet -> properties(packet).isEmpty());
+    assertThat(acks).hasSize(6).allMatch(packet -> properties(packet).isEmpty());
   }
 
   @Test
   @Conforms({"MQTT-3.14.2-3", "MQTT-3.14.2-4", "MQTT-3.14.2-2"})
   void a_disconnect_explains_nothing_where_it_would_make_it_too_large() {
     MqttSocket socket =
-        clients.connected(MQTT_5, how -> how.property(Property.MAXIMUM_PACKET_SIZE, 20L));
+        clients.connected(MQTT_5, options -> options.property(Property.MAXIMUM_PACKET_SIZE, 20L));
 
     socket.send("c1 00");
 
@@ -320,18 +321,20 @@ class AccessConformanceTest {
 
     socket.sendConnect(
         clients.id(),
-        how -> how.username("user").password("wrong").property(Property.MAXIMUM_PACKET_SIZE, 8L));
+        options ->
+            options.username("user").password("wrong").property(Property.MAXIMUM_PACKET_SIZE, 8L));
 
     // The client checks the size: five bytes fit, an explanation does not.
     socket.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED);
   }
 
-  private MqttSocket asking(UnaryOperator<Connecting> how) {
+  private MqttSocket asking(UnaryOperator<Connecting> customizer) {
     MqttSocket socket = clients.open(MQTT_5);
     socket.sendConnect(
         clients.id(),
         connecting ->
-            how.apply(connecting)
+            customizer
+                .apply(connecting)
                 .property(Property.AUTHENTICATION_METHOD, METHOD)
                 .property(Property.AUTHENTICATION_DATA, "begin".getBytes(UTF_8)));
     return socket;
@@ -356,7 +359,7 @@ class AccessConformanceTest {
   }
 
   private MqttSocket authenticated() {
-    MqttSocket socket = asking(how -> how);
+    MqttSocket socket = asking(options -> options);
     question(socket, 1);
     answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "one");
     question(socket, 2);
@@ -380,7 +383,7 @@ class AccessConformanceTest {
   @Test
   @Conforms({"MQTT-4.12.0-4", "MQTT-3.2.2-7"})
   void a_wrong_answer_ends_the_exchange_and_the_connection() {
-    MqttSocket socket = asking(how -> how);
+    MqttSocket socket = asking(options -> options);
     question(socket, 1);
 
     answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "wrong");
@@ -391,7 +394,7 @@ class AccessConformanceTest {
   @Test
   @Conforms("MQTT-4.12.0-3")
   void an_answer_with_another_reason_than_continue_is_refused() {
-    MqttSocket socket = asking(how -> how);
+    MqttSocket socket = asking(options -> options);
     question(socket, 1);
 
     answer(socket, ReasonCode.SUCCESS, METHOD, "one");
@@ -402,7 +405,7 @@ class AccessConformanceTest {
   @Test
   @Conforms("MQTT-4.12.0-5")
   void an_answer_with_another_method_is_refused() {
-    MqttSocket socket = asking(how -> how);
+    MqttSocket socket = asking(options -> options);
     question(socket, 1);
 
     answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, "OTHER", "one");
@@ -415,7 +418,7 @@ class AccessConformanceTest {
   void other_packets_amid_the_exchange_are_refused_and_have_no_effect() {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 0);
-    MqttSocket socket = asking(how -> how);
+    MqttSocket socket = asking(options -> options);
     question(socket, 1);
 
     socket.sendPublish(topic, "no", 0, 0);
@@ -466,7 +469,7 @@ class AccessConformanceTest {
   @Test
   @Conforms({"MQTT-3.15.2-2", "MQTT-3.15.2-3"})
   void auth_explains_nothing() {
-    MqttSocket socket = asking(how -> how.property(Property.MAXIMUM_PACKET_SIZE, 64L));
+    MqttSocket socket = asking(options -> options.property(Property.MAXIMUM_PACKET_SIZE, 64L));
 
     Packet.Auth auth = socket.expect(Packet.Auth.class);
 

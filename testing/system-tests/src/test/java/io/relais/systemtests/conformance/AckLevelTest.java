@@ -47,8 +47,8 @@ class AckLevelTest {
 
     final String most;
 
-    Store(String most) {
-      this.most = most;
+    Store(String maxLevel) {
+      this.most = maxLevel;
     }
   }
 
@@ -115,38 +115,39 @@ class AckLevelTest {
   @ParameterizedTest
   @EnumSource
   void the_ack_of_a_kept_message_says_what_the_store_gives(Store store) {
-    Clients here = clients(store);
-    String kept = here.topic();
-    here.connected(MQTT_5, how -> how.persistent()).subscribe(kept, 2);
-    MqttSocket publisher = here.connected(MQTT_5);
+    Clients storeClients = clients(store);
+    String storedTopic = storeClients.topic();
+    storeClients.connected(MQTT_5, options -> options.persistent()).subscribe(storedTopic, 2);
+    MqttSocket publisher = storeClients.connected(MQTT_5);
 
-    for (String asked : List.of("received", "persisted", "replicated", "?", "", "Persisted", "x")) {
-      String retained = here.topic();
-      assertThat(level(publisher, asking(retained, 1, true, asked)))
-          .as("retained, asking for '%s'", asked)
+    for (String requested :
+        List.of("received", "persisted", "replicated", "?", "", "Persisted", "x")) {
+      String retained = storeClients.topic();
+      assertThat(level(publisher, asking(retained, 1, true, requested)))
+          .as("retained, asking for '%s'", requested)
           .isEqualTo(store.most);
       publisher.publishRetained(retained, "", 0);
     }
-    assertThat(level(publisher, asking(kept, 1, false, "?"))).isEqualTo(store.most);
-    assertThat(level(publisher, asking(kept, 2, false, "?"))).isEqualTo(store.most);
-    assertThat(level(publisher, asking("$delayed/3600/" + kept, 1, false, "?")))
+    assertThat(level(publisher, asking(storedTopic, 1, false, "?"))).isEqualTo(store.most);
+    assertThat(level(publisher, asking(storedTopic, 2, false, "?"))).isEqualTo(store.most);
+    assertThat(level(publisher, asking("$delayed/3600/" + storedTopic, 1, false, "?")))
         .isEqualTo(store.most);
-    assertThat(level(publisher, asking("$delayed/3600/" + kept, 2, false, "?")))
+    assertThat(level(publisher, asking("$delayed/3600/" + storedTopic, 2, false, "?")))
         .isEqualTo(store.most);
   }
 
   @ParameterizedTest
   @EnumSource
   void the_ack_of_a_message_that_nothing_keeps_says_received(Store store) {
-    Clients here = clients(store);
-    String topic = here.topic();
-    here.connected(MQTT_5).subscribe(topic, 2);
-    here.connected(MQTT_5, how -> how.persistent()).subscribe(topic + "/0", 0);
-    MqttSocket passing = here.connected(MQTT_5);
-    MqttSocket staying = here.connected(MQTT_5, how -> how.persistent());
+    Clients storeClients = clients(store);
+    String topic = storeClients.topic();
+    storeClients.connected(MQTT_5).subscribe(topic, 2);
+    storeClients.connected(MQTT_5, options -> options.persistent()).subscribe(topic + "/0", 0);
+    MqttSocket transientClient = storeClients.connected(MQTT_5);
+    MqttSocket persistentClient = storeClients.connected(MQTT_5, options -> options.persistent());
 
-    for (MqttSocket publisher : List.of(passing, staying)) {
-      for (String to : List.of(topic, topic + "/0", here.topic())) {
+    for (MqttSocket publisher : List.of(transientClient, persistentClient)) {
+      for (String to : List.of(topic, topic + "/0", storeClients.topic())) {
         assertThat(level(publisher, asking(to, 1, false, "persisted"))).isEqualTo("received");
         assertThat(level(publisher, asking(to, 2, false, "persisted"))).isEqualTo("received");
       }
@@ -156,22 +157,24 @@ class AckLevelTest {
   @ParameterizedTest
   @EnumSource
   void a_message_for_a_persistent_member_of_a_shared_group_is_kept(Store store) {
-    Clients here = clients(store);
-    String topic = here.topic();
-    here.connected(MQTT_5, how -> how.persistent()).subscribe("$share/g/" + topic, 1);
-    MqttSocket publisher = here.connected(MQTT_5);
+    Clients storeClients = clients(store);
+    String topic = storeClients.topic();
+    storeClients
+        .connected(MQTT_5, options -> options.persistent())
+        .subscribe("$share/g/" + topic, 1);
+    MqttSocket publisher = storeClients.connected(MQTT_5);
 
-    String said = level(publisher, asking(topic, 1, false, "?"));
+    String reported = level(publisher, asking(topic, 1, false, "?"));
 
-    assertThat(said).isEqualTo(store.most);
+    assertThat(reported).isEqualTo(store.most);
   }
 
   @ParameterizedTest
   @EnumSource
   void what_was_acknowledged_ahead_of_the_store_says_received(Store store) {
-    Clients here = clients(store);
-    MqttSocket publisher = here.connected(MQTT_5);
-    String topic = "loose/" + here.topic();
+    Clients storeClients = clients(store);
+    MqttSocket publisher = storeClients.connected(MQTT_5);
+    String topic = "loose/" + storeClients.topic();
 
     assertThat(level(publisher, asking(topic, 1, true, "?"))).isEqualTo("received");
     assertThat(level(publisher, asking(topic, 2, true, "received"))).isEqualTo("received");
@@ -198,7 +201,8 @@ class AckLevelTest {
   @Test
   void who_wants_no_problem_information_is_not_told_and_the_level_holds_all_the_same() {
     MqttSocket publisher =
-        clients.connected(MQTT_5, how -> how.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
+        clients.connected(
+            MQTT_5, options -> options.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
     String topic = "loose/" + clients.topic();
 
     assertThat(answer(publisher, asking(topic, 1, true, "?")).entries()).isEmpty();
@@ -393,17 +397,17 @@ class AckLevelTest {
   void a_message_takes_the_same_way_at_every_level(ProtocolVersion version) {
     String topic = "loose/" + clients.topic();
     String id = clients.id();
-    MqttSocket away = clients.open(version);
-    away.connect(id, how -> how.persistent());
-    away.subscribe(topic, 2).disconnect();
-    MqttSocket passing = clients.connected(version).subscribe(topic, 2);
-    MqttSocket publisher = clients.connected(version, how -> how.persistent());
+    MqttSocket offline = clients.open(version);
+    offline.connect(id, options -> options.persistent());
+    offline.subscribe(topic, 2).disconnect();
+    MqttSocket transientClient = clients.connected(version).subscribe(topic, 2);
+    MqttSocket publisher = clients.connected(version, options -> options.persistent());
 
     publisher.publish(topic, "first", 1).publish(topic, "second", 2);
 
-    MqttSocket back = clients.open(version);
-    back.connect(id, how -> how.persistent());
-    for (MqttSocket subscriber : List.of(passing, back)) {
+    MqttSocket reconnected = clients.open(version);
+    reconnected.connect(id, options -> options.persistent());
+    for (MqttSocket subscriber : List.of(transientClient, reconnected)) {
       assertThat(List.of(text(subscriber.receive()), text(subscriber.receive())))
           .containsExactlyInAnyOrder("first", "second");
       subscriber.expectSilence();
@@ -416,14 +420,14 @@ class AckLevelTest {
     MqttSocket subscriber = clients.connected(version).subscribe(topic, 2);
     String id = clients.id();
     MqttSocket before = clients.open(version);
-    before.connect(id, how -> how.persistent());
+    before.connect(id, options -> options.persistent());
     before.sendTogether(MqttSocket.publishing(topic, "once", 2, 7), PING);
     before.expectAck(PacketType.PUBREC, 7);
     before.expect(Packet.Pingresp.class);
     before.cut();
 
     MqttSocket after = clients.open(version);
-    after.connect(id, how -> how.persistent());
+    after.connect(id, options -> options.persistent());
     after.send(
         new Packet.Publish(true, 2, false, topic, 7, Properties.NONE, "once".getBytes(UTF_8)));
     after.expectAck(PacketType.PUBREC, 7);
@@ -438,7 +442,7 @@ class AckLevelTest {
   void what_the_store_refuses_after_its_ack_is_counted_as_dropped(ProtocolVersion version) {
     String topic = "loose/" + clients.topic();
     fill(topic);
-    MqttSocket publisher = clients.connected(version, how -> how.persistent());
+    MqttSocket publisher = clients.connected(version, options -> options.persistent());
     long dropped = inMemory.count(Counter.DROPPED_QUEUE_FULL);
 
     publisher.publish(topic, "too many", 1).publish(topic, "too many", 2);
@@ -450,8 +454,9 @@ class AckLevelTest {
 
   /// An offline session whose queue has no room left.
   private void fill(String topic) {
-    MqttSocket away = clients.connected(MQTT_3_1_1, how -> how.persistent()).subscribe(topic, 1);
-    away.disconnect();
+    MqttSocket offline =
+        clients.connected(MQTT_3_1_1, options -> options.persistent()).subscribe(topic, 1);
+    offline.disconnect();
     clients.connected(MQTT_3_1_1).publish(topic, "1", 1).publish(topic, "2", 1);
   }
 

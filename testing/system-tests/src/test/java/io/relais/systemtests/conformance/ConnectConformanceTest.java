@@ -57,7 +57,7 @@ class ConnectConformanceTest {
   void a_valid_connect_over_tcp_is_accepted(ProtocolVersion version, Clients clients) {
     MqttSocket socket = clients.open(version);
 
-    socket.sendConnect(clients.id(), how -> how);
+    socket.sendConnect(clients.id(), options -> options);
 
     assertThat(socket.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
     socket.expectSilence();
@@ -82,7 +82,7 @@ class ConnectConformanceTest {
   void a_second_connect_ends_the_connection(ProtocolVersion version, Clients clients) {
     MqttSocket socket = clients.connected(version);
 
-    socket.sendConnect(clients.id(), how -> how);
+    socket.sendConnect(clients.id(), options -> options);
 
     socket.expectRefused(PROTOCOL_ERROR);
   }
@@ -153,14 +153,14 @@ class ConnectConformanceTest {
   @SinceVersion311
   @Conforms({"MQTT-3.1.2-11", "v3:MQTT-3.1.2-11", "v3:MQTT-3.1.2-13"})
   void will_qos_without_a_will_is_refused(ProtocolVersion version, Clients clients) {
-    MqttSocket one = clients.open(version);
-    MqttSocket two = clients.open(version);
+    MqttSocket first = clients.open(version);
+    MqttSocket second = clients.open(version);
 
-    one.send(Raw.connect(version, 0x0A, idOnly(clients)));
-    two.send(Raw.connect(version, 0x12, idOnly(clients)));
+    first.send(Raw.connect(version, 0x0A, idOnly(clients)));
+    second.send(Raw.connect(version, 0x12, idOnly(clients)));
 
-    refusedAsMalformed(one);
-    refusedAsMalformed(two);
+    refusedAsMalformed(first);
+    refusedAsMalformed(second);
   }
 
   @EachVersion
@@ -239,7 +239,7 @@ class ConnectConformanceTest {
   void in_5_0_a_password_may_stand_alone(Clients clients) {
     MqttSocket socket = clients.open(MQTT_5);
 
-    Packet.Connack connack = socket.connect(clients.id(), how -> how.password("alone"));
+    Packet.Connack connack = socket.connect(clients.id(), options -> options.password("alone"));
 
     assertThat(connack.reason()).isEqualTo(ReasonCode.SUCCESS);
   }
@@ -466,13 +466,13 @@ class ConnectConformanceTest {
     MqttSocket first = clients.open(MQTT_5);
     String assigned =
         first
-            .connect("", how -> how.persistent())
+            .connect("", options -> options.persistent())
             .properties()
             .string(Property.ASSIGNED_CLIENT_IDENTIFIER);
     first.disconnect();
 
     Packet.Connack again =
-        clients.open(MQTT_5).connect(String.valueOf(assigned), how -> how.persistent());
+        clients.open(MQTT_5).connect(String.valueOf(assigned), options -> options.persistent());
 
     assertThat(again.sessionPresent()).isTrue();
   }
@@ -488,14 +488,14 @@ class ConnectConformanceTest {
   @Test
   @Conforms("v3:MQTT-3.1.3-6")
   void clients_of_3_1_1_without_an_id_coexist(Clients clients) {
-    MqttSocket one = clients.open(MQTT_3_1_1);
-    MqttSocket two = clients.open(MQTT_3_1_1);
+    MqttSocket first = clients.open(MQTT_3_1_1);
+    MqttSocket second = clients.open(MQTT_3_1_1);
 
-    one.connect("");
-    two.connect("");
+    first.connect("");
+    second.connect("");
 
-    one.expectSilence();
-    two.expectSilence();
+    first.expectSilence();
+    second.expectSilence();
   }
 
   @Test
@@ -503,7 +503,7 @@ class ConnectConformanceTest {
   void an_empty_id_with_a_session_to_keep_is_refused_in_3_1_1(Clients clients) {
     MqttSocket socket = clients.open(MQTT_3_1_1);
 
-    socket.sendConnect("", how -> how.resuming());
+    socket.sendConnect("", options -> options.resuming());
 
     assertThat(socket.expectRefused(CLIENT_IDENTIFIER_NOT_VALID)).isNotNull();
   }
@@ -514,8 +514,8 @@ class ConnectConformanceTest {
     MqttSocket clean = clients.open(MQTT_3_1);
     MqttSocket resuming = clients.open(MQTT_3_1);
 
-    clean.sendConnect("", how -> how);
-    resuming.sendConnect("", how -> how.resuming());
+    clean.sendConnect("", options -> options);
+    resuming.sendConnect("", options -> options.resuming());
 
     assertThat(clean.expectRefused(CLIENT_IDENTIFIER_NOT_VALID)).isNotNull();
     assertThat(resuming.expectRefused(CLIENT_IDENTIFIER_NOT_VALID)).isNotNull();
@@ -552,7 +552,9 @@ class ConnectConformanceTest {
     Packet.Connack zero =
         clients
             .open(MQTT_5)
-            .connect(clients.id(), how -> how.property(Property.REQUEST_RESPONSE_INFORMATION, 0));
+            .connect(
+                clients.id(),
+                options -> options.property(Property.REQUEST_RESPONSE_INFORMATION, 0));
 
     for (Packet.Connack connack : List.of(plain, zero)) {
       assertThat(connack.properties().has(Property.RESPONSE_INFORMATION)).isFalse();
@@ -567,7 +569,7 @@ class ConnectConformanceTest {
       ProtocolVersion version, Clients clients) {
     MqttSocket socket = clients.open(version);
 
-    socket.connect(clients.id(), how -> how.persistent());
+    socket.connect(clients.id(), options -> options.persistent());
 
     // The client reads strictly: reserved bits, the code's table, the length of the properties.
     socket.expectSilence();
@@ -608,7 +610,8 @@ class ConnectConformanceTest {
     MqttSocket socket = clients.open(MQTT_5);
 
     socket.sendConnect(
-        clients.id(), how -> how.property(Property.AUTHENTICATION_METHOD, "NO-SUCH-METHOD"));
+        clients.id(),
+        options -> options.property(Property.AUTHENTICATION_METHOD, "NO-SUCH-METHOD"));
 
     socket.expectRefused(ReasonCode.BAD_AUTHENTICATION_METHOD, ReasonCode.NOT_AUTHORIZED);
   }
@@ -648,7 +651,7 @@ class ConnectConformanceTest {
   void a_bridge_of_3_x_gets_no_echo_and_sees_retain_as_published(Clients clients) {
     for (ProtocolVersion version : List.of(MQTT_3_1, MQTT_3_1_1)) {
       String topic = clients.topic();
-      MqttSocket bridge = clients.connected(version, how -> how.bridge());
+      MqttSocket bridge = clients.connected(version, options -> options.bridge());
       bridge.subscribe(topic, 1);
       MqttSocket other = clients.connected(version);
 
@@ -667,7 +670,7 @@ class ConnectConformanceTest {
   void a_bridge_may_have_its_state_under_sys(Clients clients) {
     String state = "$SYS/broker/connection/" + clients.id() + "/state";
     MqttSocket bridge =
-        clients.connected(MQTT_3_1_1, how -> how.bridge().will(state, "0", 1, true));
+        clients.connected(MQTT_3_1_1, options -> options.bridge().will(state, "0", 1, true));
 
     bridge.publish(state, "1", 1, true, Properties.NONE);
 

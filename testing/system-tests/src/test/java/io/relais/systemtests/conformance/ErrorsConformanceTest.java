@@ -84,7 +84,8 @@ class ErrorsConformanceTest {
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
-    MqttSocket socket = clients.connected(version, how -> how.will(topic, "gone", 1, false));
+    MqttSocket socket =
+        clients.connected(version, options -> options.will(topic, "gone", 1, false));
 
     socket.send("e1 00");
 
@@ -157,7 +158,7 @@ class ErrorsConformanceTest {
   void a_reason_that_disconnect_cannot_have_is_refused_and_the_will_is_published(Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
-    MqttSocket socket = clients.connected(MQTT_5, how -> how.will(topic, "gone", 1, false));
+    MqttSocket socket = clients.connected(MQTT_5, options -> options.will(topic, "gone", 1, false));
 
     socket.send("e0 02 01 00");
 
@@ -171,7 +172,7 @@ class ErrorsConformanceTest {
       Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
-    MqttSocket socket = clients.connected(MQTT_5, how -> how.will(topic, "gone", 1, false));
+    MqttSocket socket = clients.connected(MQTT_5, options -> options.will(topic, "gone", 1, false));
 
     socket.send(new Packet.Disconnect(ReasonCode.UNSPECIFIED_ERROR, Properties.NONE));
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 @AgainstBroker
 class FlowConformanceTest {
   private static MqttSocket withWindow(Clients clients, int receiveMaximum) {
-    return clients.connected(MQTT_5, how -> how.property(Property.RECEIVE_MAXIMUM, receiveMaximum));
+    return clients.connected(
+        MQTT_5, options -> options.property(Property.RECEIVE_MAXIMUM, receiveMaximum));
   }
 
   @Test
@@ -129,8 +130,9 @@ class FlowConformanceTest {
     MqttSocket subscriber = clients.open(MQTT_5);
     subscriber.connect(
         id,
-        how ->
-            how.persistent()
+        options ->
+            options
+                .persistent()
                 .property(Property.MAXIMUM_PACKET_SIZE, 64L)
                 .property(Property.RECEIVE_MAXIMUM, 1));
     subscriber.subscribe(topic, 1);
@@ -142,7 +144,7 @@ class FlowConformanceTest {
     subscriber.expectSilence();
     subscriber.cut();
     MqttSocket again = clients.open(MQTT_5);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
     again.expectNothingFrom(publisher);
   }
 
@@ -219,12 +221,12 @@ class FlowConformanceTest {
   void aliases_end_with_the_connection(Clients clients) {
     String id = clients.id();
     MqttSocket first = clients.open(MQTT_5);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.send(aliased(clients.topic(), 1, "x")).expectSilence();
     first.disconnect();
 
     MqttSocket second = clients.open(MQTT_5);
-    second.connect(id, how -> how.persistent());
+    second.connect(id, options -> options.persistent());
     second.send(aliased("", 1, "x"));
 
     second.expectRefused(ReasonCode.PROTOCOL_ERROR, ReasonCode.TOPIC_ALIAS_INVALID);
@@ -269,7 +271,7 @@ class FlowConformanceTest {
   @Conforms({"MQTT-3.1.2-26", "MQTT-3.3.2-11", "MQTT-3.3.2-8"})
   void aliases_of_the_server_stay_within_what_the_client_takes(Clients clients) {
     MqttSocket subscriber =
-        clients.connected(MQTT_5, how -> how.property(Property.TOPIC_ALIAS_MAXIMUM, 2));
+        clients.connected(MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 2));
 
     assertThat(aliasesToward(clients, subscriber)).allMatch(alias -> alias == 1 || alias == 2);
   }
@@ -279,7 +281,7 @@ class FlowConformanceTest {
   void a_client_that_takes_no_aliases_gets_none(Clients clients) {
     MqttSocket absent = clients.connected(MQTT_5);
     MqttSocket zero =
-        clients.connected(MQTT_5, how -> how.property(Property.TOPIC_ALIAS_MAXIMUM, 0));
+        clients.connected(MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 0));
 
     assertThat(aliasesToward(clients, absent)).isEmpty();
     assertThat(aliasesToward(clients, zero)).isEmpty();

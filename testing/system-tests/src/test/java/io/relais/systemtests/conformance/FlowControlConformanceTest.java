@@ -23,13 +23,15 @@ import org.junit.jupiter.api.Test;
 /// Receive Maximum: how many messages of QoS 1 and 2 may be on their way at once.
 @AgainstBroker
 class FlowControlConformanceTest {
-  private static UnaryOperator<Connecting> receiving(int most) {
-    return how -> how.property(Property.RECEIVE_MAXIMUM, most);
+  private static UnaryOperator<Connecting> receiving(int receiveMaximum) {
+    return options -> options.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
   }
 
   /// Sessions that end with the connection and sessions that are kept.
-  private static List<UnaryOperator<Connecting>> bothKinds(int most) {
-    return List.of(receiving(most), how -> receiving(most).apply(how).persistent());
+  private static List<UnaryOperator<Connecting>> bothKinds(int receiveMaximum) {
+    return List.of(
+        receiving(receiveMaximum),
+        options -> receiving(receiveMaximum).apply(options).persistent());
   }
 
   @Test
@@ -174,18 +176,18 @@ class FlowControlConformanceTest {
     }
     before.cut();
 
-    MqttSocket back = clients.open(MQTT_5);
-    back.connect(id, how -> receiving(2).apply(how).persistent());
+    MqttSocket reconnected = clients.open(MQTT_5);
+    reconnected.connect(id, options -> receiving(2).apply(options).persistent());
 
     for (int i = 0; i < 6; i += 2) {
-      Packet.Publish one = back.expectPublish();
-      Packet.Publish two = back.expectPublish();
-      assertThat(text(one)).isEqualTo("" + i);
-      assertThat(text(two)).isEqualTo("" + (i + 1));
-      back.expectSilence();
-      back.sendPuback(one.packetId()).sendPuback(two.packetId());
+      Packet.Publish first = reconnected.expectPublish();
+      Packet.Publish second = reconnected.expectPublish();
+      assertThat(text(first)).isEqualTo("" + i);
+      assertThat(text(second)).isEqualTo("" + (i + 1));
+      reconnected.expectSilence();
+      reconnected.sendPuback(first.packetId()).sendPuback(second.packetId());
     }
-    back.expectSilence();
+    reconnected.expectSilence();
   }
 
   @Test
@@ -213,15 +215,16 @@ class FlowControlConformanceTest {
   @Conforms("MQTT-3.3.4-7")
   void pubcomp_makes_room_for_the_client_again(Clients clients) {
     MqttSocket socket = clients.open(MQTT_5);
-    int most = socket.connect(clients.id()).properties().intValue(Property.RECEIVE_MAXIMUM, 65_535);
+    int receiveMaximum =
+        socket.connect(clients.id()).properties().intValue(Property.RECEIVE_MAXIMUM, 65_535);
     String topic = clients.topic();
 
-    for (int i = 0; i < most + 10 && i < 3_000; i++) {
+    for (int i = 0; i < receiveMaximum + 10 && i < 3_000; i++) {
       int id = 1 + i % 10;
       socket.sendPublish(topic, "x", 2, id).sendPubrel(id);
     }
 
-    for (int i = 0; i < most + 10 && i < 3_000; i++) {
+    for (int i = 0; i < receiveMaximum + 10 && i < 3_000; i++) {
       int id = 1 + i % 10;
       socket.expectAck(PacketType.PUBREC, id);
       socket.expectAck(PacketType.PUBCOMP, id);

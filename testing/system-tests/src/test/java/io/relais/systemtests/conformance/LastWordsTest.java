@@ -38,18 +38,19 @@ class LastWordsTest {
     MqttSocket other = clients.connected(MQTT_5).subscribe(topic + "/+", 0);
     for (int round = 0; round < 40; round++) {
       String id = clients.id();
-      MqttSocket leaves = clients.open(MQTT_3_1_1);
-      leaves.connect(id, how -> how.persistent().will(topic + "/will", "will", 0, false));
+      MqttSocket leavingClient = clients.open(MQTT_3_1_1);
+      leavingClient.connect(
+          id, options -> options.persistent().will(topic + "/will", "will", 0, false));
 
-      leaves.sendTogether(
+      leavingClient.sendTogether(
           new Packet.Subscribe(1, Properties.NONE, List.of(subscription(topic + "/a", 1))),
           new Packet.Subscribe(2, Properties.NONE, List.of(subscription(topic + "/b", 1))),
           publishing(topic + "/last", "word " + round, 0, 0),
           DISCONNECT);
-      leaves.close();
-      MqttSocket back = clients.open(MQTT_3_1_1);
-      boolean present = back.connect(id, how -> how.resuming()).sessionPresent();
-      back.disconnect();
+      leavingClient.close();
+      MqttSocket reconnected = clients.open(MQTT_3_1_1);
+      boolean present = reconnected.connect(id, options -> options.resuming()).sessionPresent();
+      reconnected.disconnect();
 
       assertThat(text(other.receive())).as("in round %d", round).isEqualTo("word " + round);
       assertThat(present).isTrue();
@@ -65,9 +66,9 @@ class LastWordsTest {
           new Packet.Pingreq());
       socket.shutdownOutput();
 
-      byte[] answers = socket.getInputStream().readAllBytes(); // until the broker closes
+      byte[] responses = socket.getInputStream().readAllBytes(); // until the broker closes
 
-      assertThat(answers).containsExactly(0x20, 2, 0, 0, 0x90, 3, 0, 1, 1, 0xD0, 0);
+      assertThat(responses).containsExactly(0x20, 2, 0, 0, 0x90, 3, 0, 1, 1, 0xD0, 0);
     }
   }
 

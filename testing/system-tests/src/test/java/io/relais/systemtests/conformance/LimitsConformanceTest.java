@@ -40,7 +40,7 @@ class LimitsConformanceTest {
   void a_client_id_beyond_the_limit_is_refused(ProtocolVersion version) {
     MqttSocket socket = clients.open(version);
 
-    socket.sendConnect("x".repeat(24), how -> how);
+    socket.sendConnect("x".repeat(24), options -> options);
 
     assertThat(socket.expectRefused(CLIENT_IDENTIFIER_NOT_VALID)).isNotNull();
   }
@@ -58,7 +58,7 @@ class LimitsConformanceTest {
   @Conforms("MQTT-3.2.2-18")
   void without_aliases_announced_none_is_accepted() {
     MqttSocket socket = clients.open(MQTT_5);
-    Packet.Connack connack = socket.connect(clients.id(), how -> how.keepAlive(2));
+    Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(2));
     assertThat(connack.properties().intValue(Property.TOPIC_ALIAS_MAXIMUM, 0)).isZero();
 
     socket.send(
@@ -79,7 +79,7 @@ class LimitsConformanceTest {
   void the_keep_alive_that_the_server_announces_is_the_one_that_counts() {
     MqttSocket socket = clients.open(MQTT_5);
 
-    Packet.Connack connack = socket.connect(clients.id(), how -> how.keepAlive(600));
+    Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(600));
 
     assertThat(connack.properties().intValue(Property.SERVER_KEEP_ALIVE, 0)).isEqualTo(2);
     socket.expectNothingFor(Duration.ofMillis(2_700));
@@ -90,7 +90,7 @@ class LimitsConformanceTest {
   @Conforms("MQTT-3.3.4-7")
   void a_window_of_3_is_announced_and_held() {
     MqttSocket socket = clients.open(MQTT_5);
-    Packet.Connack connack = socket.connect(clients.id(), how -> how.keepAlive(2));
+    Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(2));
     assertThat(connack.properties().intValue(Property.RECEIVE_MAXIMUM, 0)).isEqualTo(3);
 
     for (int id = 1; id <= 4; id++) {
@@ -109,7 +109,7 @@ class LimitsConformanceTest {
     MqttSocket socket = clients.open(MQTT_5);
     long maximum =
         socket
-            .connect(clients.id(), how -> how.keepAlive(2))
+            .connect(clients.id(), options -> options.keepAlive(2))
             .properties()
             .longValue(Property.MAXIMUM_PACKET_SIZE, 0);
     assertThat(maximum).isEqualTo((2 + 192) * 1024);
@@ -122,17 +122,21 @@ class LimitsConformanceTest {
   @Test
   @Conforms("MQTT-3.1.2-28")
   void response_information_is_given_to_those_who_ask_for_it() {
-    Packet.Connack asked =
+    Packet.Connack requested =
         clients
             .open(MQTT_5)
-            .connect(clients.id(), how -> how.property(Property.REQUEST_RESPONSE_INFORMATION, 1));
+            .connect(
+                clients.id(),
+                options -> options.property(Property.REQUEST_RESPONSE_INFORMATION, 1));
     Packet.Connack zero =
         clients
             .open(MQTT_5)
-            .connect(clients.id(), how -> how.property(Property.REQUEST_RESPONSE_INFORMATION, 0));
+            .connect(
+                clients.id(),
+                options -> options.property(Property.REQUEST_RESPONSE_INFORMATION, 0));
     Packet.Connack silent = clients.open(MQTT_5).connect(clients.id());
 
-    assertThat(asked.properties().string(Property.RESPONSE_INFORMATION)).startsWith("answers");
+    assertThat(requested.properties().string(Property.RESPONSE_INFORMATION)).startsWith("answers");
     assertThat(zero.properties().has(Property.RESPONSE_INFORMATION)).isFalse();
     assertThat(silent.properties().has(Property.RESPONSE_INFORMATION)).isFalse();
   }

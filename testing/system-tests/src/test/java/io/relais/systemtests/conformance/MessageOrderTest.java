@@ -63,7 +63,9 @@ class MessageOrderTest {
     MqttSocket subscriber =
         clients.connected(
             MQTT_5,
-            how -> (persistent ? how.persistent() : how).property(Property.RECEIVE_MAXIMUM, 1));
+            options ->
+                (persistent ? options.persistent() : options)
+                    .property(Property.RECEIVE_MAXIMUM, 1));
     Packet.Publish fillsWindow = subscriber.subscribe(topic + "/+", 1).expectPublish();
 
     publisher.publishRetained(topic + "/b", "b online", 0);

@@ -26,8 +26,8 @@ class PacketSizeConformanceTest {
   private static final int SMALL = 64;
   private static final String LARGE_PAYLOAD = "x".repeat(1024);
 
-  private static Connecting small(Connecting how) {
-    return how.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL);
+  private static Connecting small(Connecting options) {
+    return options.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL);
   }
 
   @Test
@@ -92,7 +92,7 @@ class PacketSizeConformanceTest {
   void what_is_left_out_takes_no_place_in_the_window(Clients clients) {
     String topic = clients.topic();
     MqttSocket limited =
-        clients.connected(MQTT_5, how -> small(how).property(Property.RECEIVE_MAXIMUM, 1));
+        clients.connected(MQTT_5, options -> small(options).property(Property.RECEIVE_MAXIMUM, 1));
     limited.subscribe(topic, 2);
     MqttSocket publisher = clients.connected(MQTT_5);
 
@@ -111,7 +111,7 @@ class PacketSizeConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket before = clients.open(MQTT_5);
-    before.connect(id, how -> how.persistent());
+    before.connect(id, options -> options.persistent());
     before.subscribe(topic, 2).disconnect();
     clients
         .connected(MQTT_5)
@@ -122,14 +122,14 @@ class PacketSizeConformanceTest {
         .publish(topic, LARGE_PAYLOAD, 1);
 
     MqttSocket limited = clients.open(MQTT_5);
-    limited.connect(id, how -> small(how).persistent());
+    limited.connect(id, options -> small(options).persistent());
     assertThat(text(limited.receive())).isEqualTo("one");
     assertThat(text(limited.receive())).isEqualTo("two");
     limited.expectSilence();
     limited.disconnect();
 
     MqttSocket unlimited = clients.open(MQTT_5);
-    assertThat(unlimited.connect(id, how -> how.persistent()).sessionPresent()).isTrue();
+    assertThat(unlimited.connect(id, options -> options.persistent()).sessionPresent()).isTrue();
     unlimited.expectNothingFrom(clients.connected(MQTT_5));
   }
 
@@ -178,7 +178,7 @@ class PacketSizeConformanceTest {
   void a_client_that_takes_no_connack_is_not_left_waiting(Clients clients) {
     MqttSocket socket = clients.open(MQTT_5);
 
-    socket.sendConnect(clients.id(), how -> how.property(Property.MAXIMUM_PACKET_SIZE, 5L));
+    socket.sendConnect(clients.id(), options -> options.property(Property.MAXIMUM_PACKET_SIZE, 5L));
 
     socket.expectClosed();
   }

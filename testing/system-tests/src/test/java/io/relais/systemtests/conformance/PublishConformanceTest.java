@@ -298,18 +298,18 @@ class PublishConformanceTest {
   void each_matching_session_gets_the_message_whether_it_is_connected_or_not(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
-    String away = clients.id();
+    String offlineId = clients.id();
     MqttSocket leaving = clients.open(version);
-    leaving.connect(away, how -> how.persistent());
+    leaving.connect(offlineId, options -> options.persistent());
     leaving.subscribe(topic, 1).disconnect();
     MqttSocket online = clients.connected(version).subscribe(topic, 1);
     MqttSocket wildcard = clients.connected(version).subscribe(topic + "/#", 2);
 
     clients.connected(version).publish(topic, "all", 2);
 
-    MqttSocket back = clients.open(version);
-    back.connect(away, how -> how.persistent());
-    for (MqttSocket subscriber : List.of(online, wildcard, back)) {
+    MqttSocket reconnected = clients.open(version);
+    reconnected.connect(offlineId, options -> options.persistent());
+    for (MqttSocket subscriber : List.of(online, wildcard, reconnected)) {
       assertThat(text(subscriber.receive())).isEqualTo("all");
     }
   }
@@ -395,17 +395,17 @@ class PublishConformanceTest {
   @Conforms("MQTT-3.3.2-18")
   void user_properties_keep_their_order_in_retained_messages_and_backlogs(Clients clients) {
     String topic = clients.topic();
-    String away = clients.id();
+    String offlineId = clients.id();
     MqttSocket leaving = clients.open(MQTT_5);
-    leaving.connect(away, how -> how.persistent());
+    leaving.connect(offlineId, options -> options.persistent());
     leaving.subscribe(topic, 1).disconnect();
 
     clients.connected(MQTT_5).publish(topic, "x", 1, true, userProperties());
 
-    MqttSocket back = clients.open(MQTT_5);
-    back.connect(away, how -> how.persistent());
+    MqttSocket reconnected = clients.open(MQTT_5);
+    reconnected.connect(offlineId, options -> options.persistent());
     MqttSocket later = clients.connected(MQTT_5).subscribe(topic, 1);
-    for (MqttSocket subscriber : List.of(back, later)) {
+    for (MqttSocket subscriber : List.of(reconnected, later)) {
       assertThat(subscriber.receive().properties().userProperties())
           .isEqualTo(userProperties().userProperties());
     }

@@ -186,7 +186,7 @@ class QosConformanceTest {
       String topic = clients.topic();
       String id = clients.id();
       MqttSocket first = clients.open(version);
-      first.connect(id, how -> how.persistent());
+      first.connect(id, options -> options.persistent());
       first.subscribe(topic, qos);
       MqttSocket publisher = clients.connected(version);
       List<Packet.Publish> sent = new ArrayList<>();
@@ -197,7 +197,7 @@ class QosConformanceTest {
       first.cut();
 
       MqttSocket again = clients.open(version);
-      again.connect(id, how -> how.persistent());
+      again.connect(id, options -> options.persistent());
 
       for (Packet.Publish message : sent) {
         Packet.Publish repeated = again.expectPublish();
@@ -215,7 +215,7 @@ class QosConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket first = clients.open(version);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.subscribe(topic, 2);
     clients.connected(version).publish(topic, "1", 1).publish(topic, "2", 2);
     first.receive();
@@ -224,7 +224,7 @@ class QosConformanceTest {
     first.cut();
 
     MqttSocket again = clients.open(version);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
 
     again.expectNothingFrom(clients.connected(again.version()));
   }
@@ -235,7 +235,7 @@ class QosConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket first = clients.open(version);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.subscribe(topic, 2);
     clients.connected(version).publish(topic, "x", 2);
     int packetId = first.expectPublish().packetId();
@@ -244,13 +244,13 @@ class QosConformanceTest {
     first.cut();
 
     MqttSocket again = clients.open(version);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
 
     again.expectAck(PacketType.PUBREL, packetId);
     again.sendPubcomp(packetId).expectSilence();
     again.cut();
     MqttSocket done = clients.open(version);
-    done.connect(id, how -> how.persistent());
+    done.connect(id, options -> options.persistent());
     done.expectNothingFrom(clients.connected(version));
   }
 
@@ -262,13 +262,13 @@ class QosConformanceTest {
     String id = clients.id();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 0);
     MqttSocket first = clients.open(version);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.sendPublish(topic, "once", 2, 77);
     first.expectAck(PacketType.PUBREC, 77);
     first.cut();
 
     MqttSocket again = clients.open(version);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
     again.send(
         new Packet.Publish(true, 2, false, topic, 77, Properties.NONE, "once".getBytes(UTF_8)));
     again.expectAck(PacketType.PUBREC, 77);
@@ -301,7 +301,7 @@ class QosConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket first = clients.open(MQTT_5);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.subscribe(topic, 2);
     clients.connected(MQTT_5).publish(topic, "1", 1).publish(topic, "2", 2);
     first.send(
@@ -316,7 +316,7 @@ class QosConformanceTest {
     first.cut();
 
     MqttSocket again = clients.open(MQTT_5);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
 
     again.expectNothingFrom(clients.connected(again.version()));
   }
@@ -352,7 +352,7 @@ class QosConformanceTest {
     String id = clients.id();
     Properties expiring = Properties.builder().add(Property.MESSAGE_EXPIRY_INTERVAL, 1L).build();
     MqttSocket first = clients.open(MQTT_5);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.subscribe(topic, 2);
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publish(topic, "x", 2, false, expiring);
@@ -361,7 +361,7 @@ class QosConformanceTest {
     publisher.expectNothingFor(Duration.ofSeconds(2));
 
     MqttSocket again = clients.open(MQTT_5);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
 
     Packet.Publish repeated = again.receive();
     assertThat(repeated.packetId()).isEqualTo(packetId);
@@ -477,7 +477,7 @@ class QosConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket first = clients.open(MQTT_3_1);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.subscribe(topic, 2);
     clients.connected(MQTT_3_1).publish(topic, "x", 2);
     int packetId = first.expectPublish().packetId();
@@ -486,7 +486,7 @@ class QosConformanceTest {
     first.cut();
 
     MqttSocket again = clients.open(MQTT_3_1);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
 
     // The client reads strictly: a PUBREL begins with 62 and nothing else.
     again.expectAck(PacketType.PUBREL, packetId);
@@ -497,15 +497,15 @@ class QosConformanceTest {
   void an_ack_of_the_wrong_kind_ends_the_connection(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(version);
-    MqttSocket one = clients.connected(version).subscribe(topic, 1);
-    MqttSocket two = clients.connected(version).subscribe(topic, 2);
+    MqttSocket qos1Subscriber = clients.connected(version).subscribe(topic, 1);
+    MqttSocket qos2Subscriber = clients.connected(version).subscribe(topic, 2);
 
     publisher.publish(topic, "x", 2);
-    one.sendPubrec(one.expectPublish().packetId());
-    two.sendPuback(two.expectPublish().packetId());
+    qos1Subscriber.sendPubrec(qos1Subscriber.expectPublish().packetId());
+    qos2Subscriber.sendPuback(qos2Subscriber.expectPublish().packetId());
 
-    one.expectRefused(PROTOCOL_ERROR);
-    two.expectRefused(PROTOCOL_ERROR);
+    qos1Subscriber.expectRefused(PROTOCOL_ERROR);
+    qos2Subscriber.expectRefused(PROTOCOL_ERROR);
   }
 
   @Test

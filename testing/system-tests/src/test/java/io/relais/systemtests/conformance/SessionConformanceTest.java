@@ -27,7 +27,7 @@ class SessionConformanceTest {
   private static String leftSession(ProtocolVersion version, Clients clients, String topic) {
     String id = clients.id();
     MqttSocket socket = clients.open(version);
-    socket.connect(id, how -> how.persistent());
+    socket.connect(id, options -> options.persistent());
     socket.subscribe(topic, 1).disconnect();
     return id;
   }
@@ -54,7 +54,7 @@ class SessionConformanceTest {
     publisher.publish(topic, "one", 1).publish(topic, "two", 2);
 
     MqttSocket back = clients.open(version);
-    Packet.Connack connack = back.connect(id, how -> how.persistent());
+    Packet.Connack connack = back.connect(id, options -> options.persistent());
 
     assertThat(connack.sessionPresent()).isTrue();
     assertThat(text(back.receive())).isEqualTo("one");
@@ -71,7 +71,7 @@ class SessionConformanceTest {
     clients.connected(MQTT_3_1).publish(topic, "kept", 1);
 
     MqttSocket back = clients.open(MQTT_3_1);
-    Packet.Connack connack = back.connect(id, how -> how.persistent());
+    Packet.Connack connack = back.connect(id, options -> options.persistent());
 
     assertThat(connack.sessionPresent()).isFalse();
     assertThat(text(back.receive())).isEqualTo("kept");
@@ -83,7 +83,7 @@ class SessionConformanceTest {
     String topic = clients.topic();
     MqttSocket socket = clients.open(version);
 
-    Packet.Connack connack = socket.connect(clients.id(), how -> how.persistent());
+    Packet.Connack connack = socket.connect(clients.id(), options -> options.persistent());
 
     assertThat(connack.sessionPresent()).isFalse();
     socket.subscribe(topic, 1).publish(topic, "works", 1);
@@ -123,7 +123,7 @@ class SessionConformanceTest {
     MqttSocket publisher = clients.connected(version).publish(topic, "lost", 1);
 
     MqttSocket second = clients.open(version);
-    Packet.Connack connack = second.connect(id, how -> how.persistent());
+    Packet.Connack connack = second.connect(id, options -> options.persistent());
 
     assertThat(connack.sessionPresent()).isFalse();
     publisher.publish(topic, "live", 1);
@@ -134,12 +134,12 @@ class SessionConformanceTest {
   @Conforms("MQTT-3.1.2-23")
   void without_a_session_expiry_the_session_ends_with_its_connection(Clients clients) {
     String id = clients.id();
-    clients.open(MQTT_5).connect(id, how -> how.resuming());
+    clients.open(MQTT_5).connect(id, options -> options.resuming());
 
     MqttSocket zero = clients.open(MQTT_5);
-    Packet.Connack absent = zero.connect(id, how -> how.resuming().sessionExpiry(0));
+    Packet.Connack absent = zero.connect(id, options -> options.resuming().sessionExpiry(0));
     zero.disconnect();
-    Packet.Connack again = clients.open(MQTT_5).connect(id, how -> how.resuming());
+    Packet.Connack again = clients.open(MQTT_5).connect(id, options -> options.resuming());
 
     assertThat(absent.sessionPresent()).isFalse();
     assertThat(again.sessionPresent()).isFalse();
@@ -150,10 +150,11 @@ class SessionConformanceTest {
   void a_session_is_found_under_its_own_id_only(ProtocolVersion version, Clients clients) {
     String id = leftSession(version, clients, clients.topic());
 
-    Packet.Connack longer = clients.open(version).connect(id + "x", how -> how.persistent());
+    Packet.Connack longer =
+        clients.open(version).connect(id + "x", options -> options.persistent());
     Packet.Connack upper =
-        clients.open(version).connect(id.toUpperCase(Locale.ROOT), how -> how.persistent());
-    Packet.Connack same = clients.open(version).connect(id, how -> how.persistent());
+        clients.open(version).connect(id.toUpperCase(Locale.ROOT), options -> options.persistent());
+    Packet.Connack same = clients.open(version).connect(id, options -> options.persistent());
 
     assertThat(longer.sessionPresent()).isFalse();
     assertThat(upper.sessionPresent()).isFalse();
@@ -166,12 +167,12 @@ class SessionConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket socket = clients.open(version);
-    socket.connect(id, how -> how.persistent());
+    socket.connect(id, options -> options.persistent());
     socket.subscribe(topic, 1).cut();
     clients.connected(version).publish(topic, "kept", 1);
 
     MqttSocket back = clients.open(version);
-    Packet.Connack connack = back.connect(id, how -> how.persistent());
+    Packet.Connack connack = back.connect(id, options -> options.persistent());
 
     assertThat(connack.sessionPresent()).isTrue();
     assertThat(text(back.receive())).isEqualTo("kept");
@@ -184,11 +185,11 @@ class SessionConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket first = clients.open(version);
-    first.connect(id, how -> how.persistent());
+    first.connect(id, options -> options.persistent());
     first.subscribe(topic, 1);
 
     MqttSocket second = clients.open(version);
-    Packet.Connack connack = second.connect(id, how -> how.persistent());
+    Packet.Connack connack = second.connect(id, options -> options.persistent());
     clients.connected(version).publish(topic, "x", 1);
 
     assertThat(connack.sessionPresent()).isTrue();
@@ -202,13 +203,13 @@ class SessionConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket socket = clients.open(MQTT_5);
-    socket.connect(id, how -> how.resuming().sessionExpiry(1));
+    socket.connect(id, options -> options.resuming().sessionExpiry(1));
     socket.subscribe(topic, 1).disconnect();
     MqttSocket other = clients.connected(MQTT_5).publish(topic, "kept for a second", 1);
     other.expectNothingFor(Duration.ofMillis(2_500));
 
     MqttSocket back = clients.open(MQTT_5);
-    Packet.Connack connack = back.connect(id, how -> how.persistent());
+    Packet.Connack connack = back.connect(id, options -> options.persistent());
 
     assertThat(connack.sessionPresent()).isFalse();
     other.publish(topic, "live", 1);
@@ -220,11 +221,11 @@ class SessionConformanceTest {
   void a_disconnect_may_set_another_expiry(Clients clients) {
     String id = clients.id();
     MqttSocket socket = clients.open(MQTT_5);
-    socket.connect(id, how -> how.persistent());
+    socket.connect(id, options -> options.persistent());
     socket.disconnect(
         ReasonCode.SUCCESS, Properties.builder().add(Property.SESSION_EXPIRY_INTERVAL, 0L).build());
 
-    Packet.Connack again = clients.open(MQTT_5).connect(id, how -> how.persistent());
+    Packet.Connack again = clients.open(MQTT_5).connect(id, options -> options.persistent());
 
     assertThat(again.sessionPresent()).isFalse();
   }
@@ -255,11 +256,11 @@ class SessionConformanceTest {
     publisher.expectNothingFor(Duration.ofMillis(2_500));
 
     MqttSocket back = clients.open(MQTT_5);
-    back.connect(id, how -> how.persistent());
+    back.connect(id, options -> options.persistent());
 
-    Packet.Publish kept = back.receive();
-    assertThat(text(kept)).isEqualTo("long");
-    assertThat(kept.properties().longValue(Property.MESSAGE_EXPIRY_INTERVAL, -1))
+    Packet.Publish queued = back.receive();
+    assertThat(text(queued)).isEqualTo("long");
+    assertThat(queued.properties().longValue(Property.MESSAGE_EXPIRY_INTERVAL, -1))
         .isBetween(56L, 58L);
     Packet.Publish last = back.receive();
     assertThat(text(last)).isEqualTo("for ever");
@@ -277,9 +278,9 @@ class SessionConformanceTest {
 
     MqttSocket later = clients.connected(MQTT_5).subscribe(topic + "/#", 1);
 
-    Packet.Publish kept = later.receive();
-    assertThat(kept.topic()).isEqualTo(topic + "/long");
-    assertThat(kept.properties().longValue(Property.MESSAGE_EXPIRY_INTERVAL, -1))
+    Packet.Publish retained = later.receive();
+    assertThat(retained.topic()).isEqualTo(topic + "/long");
+    assertThat(retained.properties().longValue(Property.MESSAGE_EXPIRY_INTERVAL, -1))
         .isBetween(56L, 58L);
     later.expectNothingRetained(publisher);
   }

@@ -39,7 +39,7 @@ class SettingsConformanceTest {
   void a_client_without_a_keep_alive_gets_the_servers() {
     MqttSocket socket = clients.open(MQTT_5);
 
-    Packet.Connack connack = socket.connect(clients.id(), how -> how.keepAlive(0));
+    Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(0));
 
     assertThat(connack.properties().intValue(Property.SERVER_KEEP_ALIVE, 0)).isEqualTo(2);
     socket.expectNothingFor(Duration.ofSeconds(2));
@@ -51,7 +51,7 @@ class SettingsConformanceTest {
   void a_keep_alive_that_suits_the_server_is_the_clients_own() {
     MqttSocket socket = clients.open(MQTT_5);
 
-    Packet.Connack connack = socket.connect(clients.id(), how -> how.keepAlive(1));
+    Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(1));
 
     assertThat(connack.properties().has(Property.SERVER_KEEP_ALIVE)).isFalse();
     socket.expectNothingFor(Duration.ofSeconds(1));
@@ -66,7 +66,7 @@ class SettingsConformanceTest {
     Packet.Connack connack =
         clients
             .open(MQTT_5)
-            .connect(id, how -> how.property(Property.REQUEST_RESPONSE_INFORMATION, 1));
+            .connect(id, options -> options.property(Property.REQUEST_RESPONSE_INFORMATION, 1));
 
     assertThat(connack.properties().string(Property.RESPONSE_INFORMATION))
         .startsWith("answers")
@@ -76,9 +76,9 @@ class SettingsConformanceTest {
   @Test
   void a_session_expiry_that_the_server_shortens_is_announced() {
     Packet.Connack longer =
-        clients.open(MQTT_5).connect(clients.id(), how -> how.sessionExpiry(3600));
+        clients.open(MQTT_5).connect(clients.id(), options -> options.sessionExpiry(3600));
     Packet.Connack shorter =
-        clients.open(MQTT_5).connect(clients.id(), how -> how.sessionExpiry(30));
+        clients.open(MQTT_5).connect(clients.id(), options -> options.sessionExpiry(30));
 
     assertThat(longer.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, -1)).isEqualTo(60);
     assertThat(shorter.properties().longValue(Property.SESSION_EXPIRY_INTERVAL, 30)).isEqualTo(30);
@@ -123,8 +123,8 @@ class SettingsConformanceTest {
     MqttSocket beyond = clients.open(MQTT_5);
     MqttSocket within = clients.open(MQTT_5);
 
-    beyond.sendConnect(clients.id(), how -> how.will(clients.topic(), "gone", 2, false));
-    within.sendConnect(clients.id(), how -> how.will(clients.topic(), "gone", 1, false));
+    beyond.sendConnect(clients.id(), options -> options.will(clients.topic(), "gone", 2, false));
+    within.sendConnect(clients.id(), options -> options.will(clients.topic(), "gone", 1, false));
 
     beyond.expectRefused(ReasonCode.QOS_NOT_SUPPORTED);
     assertThat(within.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);

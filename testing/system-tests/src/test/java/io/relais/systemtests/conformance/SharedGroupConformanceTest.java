@@ -44,8 +44,8 @@ class SharedGroupConformanceTest {
   void each_message_goes_to_one_member_of_each_group_and_to_every_other_subscription(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
-    MqttSocket one = clients.connected(version).subscribe("$share/g/" + topic, 1);
-    MqttSocket two = clients.connected(version).subscribe("$share/g/" + topic, 1);
+    MqttSocket firstMember = clients.connected(version).subscribe("$share/g/" + topic, 1);
+    MqttSocket secondMember = clients.connected(version).subscribe("$share/g/" + topic, 1);
     MqttSocket other = clients.connected(version).subscribe("$share/h/" + topic, 1);
     MqttSocket plain = clients.connected(version).subscribe(topic, 1);
     MqttSocket publisher = clients.connected(version);
@@ -60,13 +60,15 @@ class SharedGroupConformanceTest {
       assertThat(text(other.receive())).isEqualTo("" + i);
       all.add("" + i);
     }
-    assertThat(shared(one, two, publisher)).containsExactlyInAnyOrderElementsOf(all);
+    assertThat(shared(firstMember, secondMember, publisher))
+        .containsExactlyInAnyOrderElementsOf(all);
   }
 
   /// All messages of the members of a group, up to now.
-  private static List<String> shared(MqttSocket one, MqttSocket two, MqttSocket publisher) {
+  private static List<String> shared(
+      MqttSocket firstMember, MqttSocket secondMember, MqttSocket publisher) {
     List<String> received = new ArrayList<>();
-    for (MqttSocket member : List.of(one, two)) {
+    for (MqttSocket member : List.of(firstMember, secondMember)) {
       String fence = "fence" + System.nanoTime();
       member.subscribe(fence, 0);
       publisher.publish(fence, fence, 0);
@@ -84,7 +86,7 @@ class SharedGroupConformanceTest {
     String topic = clients.topic();
     MqttSocket slow =
         clients
-            .connected(MQTT_5, how -> how.property(Property.RECEIVE_MAXIMUM, 1))
+            .connected(MQTT_5, options -> options.property(Property.RECEIVE_MAXIMUM, 1))
             .subscribe("$share/g/" + topic, 1);
     MqttSocket publisher = clients.connected(MQTT_5);
     for (int i = 0; i < 5; i++) {
@@ -106,8 +108,8 @@ class SharedGroupConformanceTest {
   void members_share_the_work_and_a_filter_may_have_wildcards(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
-    MqttSocket one = clients.connected(version).subscribe("$share/g/" + topic + "/+", 0);
-    MqttSocket two = clients.connected(version).subscribe("$share/g/" + topic + "/+", 0);
+    MqttSocket firstMember = clients.connected(version).subscribe("$share/g/" + topic + "/+", 0);
+    MqttSocket secondMember = clients.connected(version).subscribe("$share/g/" + topic + "/+", 0);
     MqttSocket publisher = clients.connected(version);
 
     for (int i = 0; i < 50; i++) {
@@ -116,11 +118,11 @@ class SharedGroupConformanceTest {
 
     // In turn, by default.
     for (int i = 0; i < 25; i++) {
-      one.receive();
-      two.receive();
+      firstMember.receive();
+      secondMember.receive();
     }
-    one.expectNothingFrom(publisher);
-    two.expectNothingFrom(publisher);
+    firstMember.expectNothingFrom(publisher);
+    secondMember.expectNothingFrom(publisher);
   }
 
   @Test
@@ -182,23 +184,23 @@ class SharedGroupConformanceTest {
   private record Interrupted(
       String id, MqttSocket first, Packet.Publish message, MqttSocket second, String farewell) {}
 
-  private static Interrupted interrupted(Clients clients, boolean kept) {
+  private static Interrupted interrupted(Clients clients, boolean persistent) {
     String topic = clients.topic();
-    String farewell = clients.topic();
+    String willTopic = clients.topic();
     String id = clients.id();
     MqttSocket first = clients.open(MQTT_5);
     first.connect(
         id,
-        how -> {
-          Connecting with = how.will(farewell, "gone", 1, false);
-          return kept ? with.persistent() : with;
+        options -> {
+          Connecting withWill = options.will(willTopic, "gone", 1, false);
+          return persistent ? withWill.persistent() : withWill;
         });
     first.subscribe("$share/g/" + topic, 2);
     clients.connected(MQTT_5).publish(topic, "begun", 2);
     Packet.Publish message = first.expectPublish();
     MqttSocket second = clients.connected(MQTT_5);
-    second.subscribe("$share/g/" + topic, 2).subscribe(farewell, 1);
-    return new Interrupted(id, first, message, second, farewell);
+    second.subscribe("$share/g/" + topic, 2).subscribe(willTopic, 1);
+    return new Interrupted(id, first, message, second, willTopic);
   }
 
   @Test
@@ -212,7 +214,7 @@ class SharedGroupConformanceTest {
     assertThat(text(flow.second.receive())).isEqualTo("gone");
 
     MqttSocket back = clients.open(MQTT_5);
-    back.connect(flow.id, how -> how.persistent());
+    back.connect(flow.id, options -> options.persistent());
 
     back.expectAck(PacketType.PUBREL, packetId);
     back.sendPubcomp(packetId).expectSilence();

@@ -27,8 +27,8 @@ class SharedSubscriptionConformanceTest {
   @Conforms({"MQTT-4.8.2-1", "v3:MQTT-7.0.0-2"})
   void each_message_goes_to_one_member(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
-    MqttSocket one = clients.connected(version).subscribe("$share/g/" + topic, 0);
-    MqttSocket two = clients.connected(version).subscribe("$share/g/" + topic, 0);
+    MqttSocket first = clients.connected(version).subscribe("$share/g/" + topic, 0);
+    MqttSocket second = clients.connected(version).subscribe("$share/g/" + topic, 0);
     MqttSocket alone = clients.connected(version).subscribe("$share/h/" + topic, 0);
     MqttSocket publisher = clients.connected(version);
     int count = 20;
@@ -39,8 +39,8 @@ class SharedSubscriptionConformanceTest {
       publisher.publish(topic, String.valueOf(i), 0);
     }
 
-    List<String> got = new ArrayList<>(untilMarker(one, publisher));
-    got.addAll(untilMarker(two, publisher));
+    List<String> got = new ArrayList<>(untilMarker(first, publisher));
+    got.addAll(untilMarker(second, publisher));
     assertThat(got).containsExactlyInAnyOrderElementsOf(sent);
     for (String expected : sent) {
       assertThat(text(alone.expectPublish())).isEqualTo(expected);
@@ -88,7 +88,7 @@ class SharedSubscriptionConformanceTest {
   void each_member_gets_at_most_its_own_qos(Clients clients) {
     String topic = clients.topic();
     MqttSocket zero = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 0);
-    MqttSocket two = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 2);
+    MqttSocket second = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 2);
     MqttSocket publisher = clients.connected(MQTT_5);
 
     for (int i = 0; i < 10; i++) {
@@ -96,7 +96,7 @@ class SharedSubscriptionConformanceTest {
     }
 
     int seen = 0;
-    for (MqttSocket member : List.of(zero, two)) {
+    for (MqttSocket member : List.of(zero, second)) {
       String marker = clients.topic();
       member.subscribe(marker, 0);
       publisher.publish(marker, "", 0);
@@ -118,7 +118,7 @@ class SharedSubscriptionConformanceTest {
     List<String> ids = List.of(clients.id(), clients.id());
     for (String id : ids) {
       MqttSocket member = clients.open(MQTT_5);
-      member.connect(id, how -> how.resuming().sessionExpiry(expirySeconds));
+      member.connect(id, options -> options.resuming().sessionExpiry(expirySeconds));
       members.add(member.subscribe("$share/g/" + topic, 2));
     }
     clients.connected(MQTT_5).publish(topic, "once", qos);
@@ -143,7 +143,7 @@ class SharedSubscriptionConformanceTest {
 
     group.other.expectSilence();
     MqttSocket back = clients.open(MQTT_5);
-    back.connect(group.chosenId, how -> how.persistent());
+    back.connect(group.chosenId, options -> options.persistent());
 
     Packet.Publish repeated = back.expectPublish();
     assertThat(repeated.packetId()).isEqualTo(group.packetId);
@@ -169,18 +169,20 @@ class SharedSubscriptionConformanceTest {
   @Test
   @Conforms("MQTT-4.8.2-6")
   void a_message_that_a_member_refuses_goes_to_nobody_else(Clients clients) {
-    Group one = group(clients, clients.topic(), 600, 1);
-    Group two = group(clients, clients.topic(), 600, 2);
+    Group first = group(clients, clients.topic(), 600, 1);
+    Group second = group(clients, clients.topic(), 600, 2);
 
-    one.chosen.send(
-        new Packet.Puback(one.packetId, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Properties.NONE));
-    two.chosen.send(
-        new Packet.Pubrec(two.packetId, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Properties.NONE));
+    first.chosen.send(
+        new Packet.Puback(
+            first.packetId, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Properties.NONE));
+    second.chosen.send(
+        new Packet.Pubrec(
+            second.packetId, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Properties.NONE));
 
-    one.chosen.expectSilence();
-    two.chosen.expectSilence();
-    one.other.expectNothingFrom(one.chosen);
-    two.other.expectNothingFrom(two.chosen);
+    first.chosen.expectSilence();
+    second.chosen.expectSilence();
+    first.other.expectNothingFrom(first.chosen);
+    second.other.expectNothingFrom(second.chosen);
   }
 
   @Test

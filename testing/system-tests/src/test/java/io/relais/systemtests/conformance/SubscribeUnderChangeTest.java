@@ -140,7 +140,7 @@ class SubscribeUnderChangeTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket bridge = clients.open(MQTT_3_1_1);
-    bridge.connect(id, how -> how.bridge().persistent());
+    bridge.connect(id, options -> options.bridge().persistent());
     bridge.subscribe(topic, 1);
     MqttSocket other = clients.connected(MQTT_3_1_1);
 
@@ -151,7 +151,7 @@ class SubscribeUnderChangeTest {
     bridge.disconnect();
     other.publishRetained(topic, "while away", 1);
     MqttSocket back = clients.open(MQTT_3_1_1);
-    back.connect(id, how -> how.bridge().resuming());
+    back.connect(id, options -> options.bridge().resuming());
     Packet.Publish missed = back.receive();
 
     assertThat(text(message)).isEqualTo("theirs");

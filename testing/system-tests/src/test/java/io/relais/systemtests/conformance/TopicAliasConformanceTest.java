@@ -50,20 +50,20 @@ class TopicAliasConformanceTest {
     String topic = clients.topic();
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe(topic + "/#", 0);
     MqttSocket publisher = clients.open(MQTT_5);
-    int most = aliasMax(publisher.connect(clients.id()));
-    assertThat(most).as("Topic Alias Maximum of the server").isPositive();
+    int maxAlias = aliasMax(publisher.connect(clients.id()));
+    assertThat(maxAlias).as("Topic Alias Maximum of the server").isPositive();
 
-    for (int alias = 1; alias <= most; alias++) {
+    for (int alias = 1; alias <= maxAlias; alias++) {
       publisher.send(aliased(topic + "/" + alias, alias, "set", 0, 0));
     }
-    for (int alias = most; alias >= 1; alias--) {
+    for (int alias = maxAlias; alias >= 1; alias--) {
       publisher.send(aliased("", alias, "used", 0, 0));
     }
 
-    for (int alias = 1; alias <= most; alias++) {
+    for (int alias = 1; alias <= maxAlias; alias++) {
       assertThat(subscriber.expectPublish().topic()).isEqualTo(topic + "/" + alias);
     }
-    for (int alias = most; alias >= 1; alias--) {
+    for (int alias = maxAlias; alias >= 1; alias--) {
       Packet.Publish message = subscriber.expectPublish();
       assertThat(message.topic()).isEqualTo(topic + "/" + alias);
       assertThat(text(message)).isEqualTo("used");
@@ -122,8 +122,8 @@ class TopicAliasConformanceTest {
     private final Map<Integer, String> topics = new HashMap<>();
     private final Set<Integer> used = new HashSet<>();
 
-    Learned(int most) {
-      this.most = most;
+    Learned(int maxAlias) {
+      this.most = maxAlias;
     }
 
     String topic(Packet.Publish message) {
@@ -148,10 +148,10 @@ class TopicAliasConformanceTest {
     for (int qos = 0; qos <= 2; qos++) {
       String topic = clients.topic();
       MqttSocket subscriber =
-          clients.connected(MQTT_5, how -> how.property(Property.TOPIC_ALIAS_MAXIMUM, 2));
+          clients.connected(MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 2));
       subscriber.subscribe(topic + "/+", qos);
       MqttSocket publisher = clients.connected(MQTT_5);
-      Learned learned = new Learned(2);
+      Learned tracker = new Learned(2);
 
       for (int i = 0; i < 40; i++) {
         publisher.publish(topic + "/" + i % 10, "" + i, qos);
@@ -160,7 +160,7 @@ class TopicAliasConformanceTest {
       for (int i = 0; i < 40; i++) {
         Packet.Publish message = subscriber.receive();
         assertThat(text(message)).isEqualTo("" + i);
-        assertThat(learned.topic(message)).isEqualTo(topic + "/" + i % 10);
+        assertThat(tracker.topic(message)).isEqualTo(topic + "/" + i % 10);
       }
     }
   }
@@ -170,17 +170,18 @@ class TopicAliasConformanceTest {
   void a_maximum_of_65535_is_fine_too(Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber =
-        clients.connected(MQTT_5, how -> how.property(Property.TOPIC_ALIAS_MAXIMUM, 65_535));
+        clients.connected(
+            MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 65_535));
     subscriber.subscribe(topic + "/+", 0);
     MqttSocket publisher = clients.connected(MQTT_5);
-    Learned learned = new Learned(65_535);
+    Learned tracker = new Learned(65_535);
 
     for (int i = 0; i < 500; i++) {
       publisher.publish(topic + "/" + i % 250, "" + i, 0);
     }
 
     for (int i = 0; i < 500; i++) {
-      assertThat(learned.topic(subscriber.receive())).isEqualTo(topic + "/" + i % 250);
+      assertThat(tracker.topic(subscriber.receive())).isEqualTo(topic + "/" + i % 250);
     }
   }
 
@@ -190,7 +191,7 @@ class TopicAliasConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket before = clients.open(MQTT_5);
-    before.connect(id, how -> how.persistent().property(Property.TOPIC_ALIAS_MAXIMUM, 5));
+    before.connect(id, options -> options.persistent().property(Property.TOPIC_ALIAS_MAXIMUM, 5));
     before.subscribe(topic, 1);
     clients.connected(MQTT_5).publish(topic, "1", 1).publish(topic, "2", 1).publish(topic, "3", 1);
     for (int i = 0; i < 3; i++) {
@@ -199,12 +200,12 @@ class TopicAliasConformanceTest {
     before.cut();
 
     MqttSocket back = clients.open(MQTT_5);
-    back.connect(id, how -> how.persistent().property(Property.TOPIC_ALIAS_MAXIMUM, 5));
+    back.connect(id, options -> options.persistent().property(Property.TOPIC_ALIAS_MAXIMUM, 5));
 
-    Learned learned = new Learned(5);
+    Learned tracker = new Learned(5);
     for (int i = 1; i <= 3; i++) {
       Packet.Publish message = back.receive();
-      assertThat(learned.topic(message)).isEqualTo(topic);
+      assertThat(tracker.topic(message)).isEqualTo(topic);
       assertThat(text(message)).isEqualTo("" + i);
     }
   }

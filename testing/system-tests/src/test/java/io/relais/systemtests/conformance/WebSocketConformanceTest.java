@@ -128,9 +128,9 @@ class WebSocketConformanceTest {
 
     client.write(WebSocketClient.TEXT, true, "hello".getBytes(UTF_8));
 
-    WebSocketClient.Frame answer = client.read();
-    if (answer != null) {
-      assertThat(answer.opcode()).isEqualTo(WebSocketClient.CLOSE);
+    WebSocketClient.Frame response = client.read();
+    if (response != null) {
+      assertThat(response.opcode()).isEqualTo(WebSocketClient.CLOSE);
       assertThat(client.read()).isNull();
     }
   }
@@ -144,9 +144,9 @@ class WebSocketConformanceTest {
       client.write(WebSocketClient.BINARY, true, new byte[] {b});
     }
 
-    WebSocketClient.Frame answer = Objects.requireNonNull(client.read(), "an answer");
-    assertThat(answer.opcode()).isEqualTo(WebSocketClient.BINARY);
-    assertThat(answer.data()[0]).isEqualTo((byte) 0x20);
+    WebSocketClient.Frame response = Objects.requireNonNull(client.read(), "an answer");
+    assertThat(response.opcode()).isEqualTo(WebSocketClient.BINARY);
+    assertThat(response.data()[0]).isEqualTo((byte) 0x20);
   }
 
   @EachVersion
@@ -162,8 +162,8 @@ class WebSocketConformanceTest {
           new byte[] {bytes[i]});
     }
 
-    WebSocketClient.Frame answer = Objects.requireNonNull(client.read(), "an answer");
-    assertThat(answer.data()[0]).isEqualTo((byte) 0x20);
+    WebSocketClient.Frame response = Objects.requireNonNull(client.read(), "an answer");
+    assertThat(response.data()[0]).isEqualTo((byte) 0x20);
   }
 
   @EachVersion

@@ -135,7 +135,7 @@ class WebSocketConnectionConformanceTest {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
     MqttSocket socket = clients.over(link.webSocket("127.0.0.1", PATH, List.of("mqtt")), version);
-    socket.connect(clients.id(), how -> how.will(topic, "gone", 1, false, Properties.NONE));
+    socket.connect(clients.id(), options -> options.will(topic, "gone", 1, false, Properties.NONE));
 
     socket.cut();
 

@@ -39,7 +39,7 @@ class WillConformanceTest {
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
     String id = clients.id();
     MqttSocket first = clients.open(version);
-    first.connect(id, how -> how.will(topic, "gone", 1, false));
+    first.connect(id, options -> options.will(topic, "gone", 1, false));
 
     first.cut();
 
@@ -58,7 +58,8 @@ class WillConformanceTest {
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
-    MqttSocket socket = clients.connected(version, how -> how.will(topic, "gone", 1, false));
+    MqttSocket socket =
+        clients.connected(version, options -> options.will(topic, "gone", 1, false));
 
     socket.close();
 
@@ -72,7 +73,7 @@ class WillConformanceTest {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
-    clients.open(version).connect(id, how -> how.will(topic, "gone", 1, false));
+    clients.open(version).connect(id, options -> options.will(topic, "gone", 1, false));
 
     clients.open(version).connect(id);
 
@@ -92,7 +93,7 @@ class WillConformanceTest {
     String id = clients.id();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
     MqttSocket socket = clients.open(version);
-    socket.connect(id, how -> how.will(topic, "no", 1, true));
+    socket.connect(id, options -> options.will(topic, "no", 1, true));
 
     socket.disconnect();
 
@@ -110,7 +111,7 @@ class WillConformanceTest {
   void a_disconnect_that_asks_for_it_publishes_the_will(Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
-    MqttSocket socket = clients.connected(MQTT_5, how -> how.will(topic, "gone", 1, false));
+    MqttSocket socket = clients.connected(MQTT_5, options -> options.will(topic, "gone", 1, false));
 
     socket.disconnect(ReasonCode.DISCONNECT_WITH_WILL, Properties.NONE);
 
@@ -138,7 +139,7 @@ class WillConformanceTest {
   void a_will_without_retain_is_not_kept(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
-    clients.connected(version, how -> how.will(topic, "gone", 1, false)).cut();
+    clients.connected(version, options -> options.will(topic, "gone", 1, false)).cut();
     assertThat(text(watcher.receive())).isEqualTo("gone");
 
     clients
@@ -152,13 +153,13 @@ class WillConformanceTest {
   void a_will_with_retain_is_kept(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
-    clients.connected(version, how -> how.will(topic, "gone", 1, true)).cut();
+    clients.connected(version, options -> options.will(topic, "gone", 1, true)).cut();
     assertThat(watcher.receive().retain()).isFalse();
 
-    Packet.Publish kept = clients.connected(version).subscribe(topic, 1).receive();
+    Packet.Publish retained = clients.connected(version).subscribe(topic, 1).receive();
 
-    assertThat(text(kept)).isEqualTo("gone");
-    assertThat(kept.retain()).isTrue();
+    assertThat(text(retained)).isEqualTo("gone");
+    assertThat(retained.retain()).isTrue();
   }
 
   @EachVersion
@@ -169,7 +170,7 @@ class WillConformanceTest {
       String topic = clients.topic();
       MqttSocket watcher = clients.connected(version).subscribe(topic, 2);
 
-      clients.connected(version, how -> how.will(topic, "gone", q, false)).cut();
+      clients.connected(version, options -> options.will(topic, "gone", q, false)).cut();
 
       assertThat(watcher.receive().qos()).isEqualTo(qos);
     }
@@ -184,7 +185,8 @@ class WillConformanceTest {
 
     clients
         .connected(
-            version, how -> how.will(new Packet.Will(topic, payload, 1, false, Properties.NONE)))
+            version,
+            options -> options.will(new Packet.Will(topic, payload, 1, false, Properties.NONE)))
         .cut();
 
     assertThat(watcher.receive().payload()).isEqualTo(payload);
@@ -198,8 +200,9 @@ class WillConformanceTest {
     MqttSocket socket =
         clients.connected(
             version,
-            how ->
-                how.username("user")
+            options ->
+                options
+                    .username("user")
                     .password("password")
                     .keepAlive(60)
                     .will(topic, "gone", 1, false));
@@ -225,7 +228,8 @@ class WillConformanceTest {
     clients
         .connected(
             MQTT_5,
-            how -> how.will(new Packet.Will(topic, "gone".getBytes(UTF_8), 1, false, properties)))
+            options ->
+                options.will(new Packet.Will(topic, "gone".getBytes(UTF_8), 1, false, properties)))
         .cut();
 
     Packet.Publish will = watcher.receive();
@@ -240,7 +244,7 @@ class WillConformanceTest {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     MqttSocket socket =
         clients.connected(
-            MQTT_5, how -> how.persistent().will(topic, "gone", 1, false, DELAYED_2_S));
+            MQTT_5, options -> options.persistent().will(topic, "gone", 1, false, DELAYED_2_S));
 
     socket.cut();
 
@@ -256,7 +260,8 @@ class WillConformanceTest {
     Properties delayed = Properties.builder().add(Property.WILL_DELAY_INTERVAL, 60L).build();
     MqttSocket socket =
         clients.connected(
-            MQTT_5, how -> how.resuming().sessionExpiry(1).will(topic, "gone", 1, false, delayed));
+            MQTT_5,
+            options -> options.resuming().sessionExpiry(1).will(topic, "gone", 1, false, delayed));
 
     socket.cut();
 
@@ -272,7 +277,7 @@ class WillConformanceTest {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     Properties delayed = Properties.builder().add(Property.WILL_DELAY_INTERVAL, 60L).build();
     MqttSocket socket = clients.open(MQTT_5);
-    socket.connect(id, how -> how.persistent().will(topic, "gone", 1, false, delayed));
+    socket.connect(id, options -> options.persistent().will(topic, "gone", 1, false, delayed));
     socket.cut();
 
     clients.open(MQTT_5).connect(id);
@@ -287,10 +292,10 @@ class WillConformanceTest {
     String id = clients.id();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     MqttSocket socket = clients.open(MQTT_5);
-    socket.connect(id, how -> how.persistent().will(topic, "no", 1, false, DELAYED_2_S));
+    socket.connect(id, options -> options.persistent().will(topic, "no", 1, false, DELAYED_2_S));
     socket.cut();
 
-    clients.open(MQTT_5).connect(id, how -> how.persistent());
+    clients.open(MQTT_5).connect(id, options -> options.persistent());
 
     watcher.expectNothingFor(Duration.ofSeconds(3));
   }
@@ -302,11 +307,12 @@ class WillConformanceTest {
     String id = clients.id();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     MqttSocket first = clients.open(MQTT_5);
-    first.connect(id, how -> how.persistent().will(topic, "gone", 1, false, DELAYED_2_S));
+    first.connect(id, options -> options.persistent().will(topic, "gone", 1, false, DELAYED_2_S));
     first.cut();
 
     MqttSocket second = clients.open(MQTT_5);
-    second.sendConnect(id, how -> how.persistent().will(topic, "gone", 1, false, DELAYED_2_S));
+    second.sendConnect(
+        id, options -> options.persistent().will(topic, "gone", 1, false, DELAYED_2_S));
     second.close();
 
     assertThat(text(watcher.receive())).isEqualTo("gone");
@@ -320,7 +326,7 @@ class WillConformanceTest {
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
     MqttSocket socket = clients.open(version);
     Packet.Connack connack =
-        socket.connect(clients.id(), how -> how.keepAlive(2).will(topic, "gone", 1, false));
+        socket.connect(clients.id(), options -> options.keepAlive(2).will(topic, "gone", 1, false));
     assertThat(connack.properties().has(Property.SERVER_KEEP_ALIVE)).isFalse();
 
     socket.expectNothingFor(Duration.ofMillis(2_700));
@@ -332,7 +338,7 @@ class WillConformanceTest {
   @EachVersion
   @Conforms({"MQTT-3.1.2-22", "v3:MQTT-3.1.2-24"})
   void any_packet_keeps_the_connection_open(ProtocolVersion version, Clients clients) {
-    MqttSocket socket = clients.connected(version, how -> how.keepAlive(3));
+    MqttSocket socket = clients.connected(version, options -> options.keepAlive(3));
     Duration pause = Duration.ofMillis(2_400); // two of them are more than the 4.5 s allowed
 
     socket.expectNothingFor(pause);
@@ -347,7 +353,7 @@ class WillConformanceTest {
   @EachVersion
   @Conforms({"MQTT-3.1.2-22", "v3:MQTT-3.1.2-24"})
   void keep_alive_0_never_ends_a_connection(ProtocolVersion version, Clients clients) {
-    MqttSocket socket = clients.connected(version, how -> how.keepAlive(0));
+    MqttSocket socket = clients.connected(version, options -> options.keepAlive(0));
 
     socket.expectNothingFor(Duration.ofMillis(2_500));
 

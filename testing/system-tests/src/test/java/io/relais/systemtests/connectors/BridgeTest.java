@@ -67,14 +67,14 @@ class BridgeTest {
 
   @AfterEach
   void close() throws Exception {
-    for (AutoCloseable one : opened) {
-      one.close();
+    for (AutoCloseable resource : opened) {
+      resource.close();
     }
   }
 
-  private <T extends AutoCloseable> T closing(T one) {
-    opened.push(one);
-    return one;
+  private <T extends AutoCloseable> T closing(T resource) {
+    opened.push(resource);
+    return resource;
   }
 
   private void startMosquitto(String... options) throws IOException {
@@ -95,8 +95,8 @@ class BridgeTest {
     api = Api.ready(relais);
   }
 
-  private void startBridge(String more) {
-    startRelais(BOTH + more, mosquitto.url());
+  private void startBridge(String extraSettings) {
+    startRelais(BOTH + extraSettings, mosquitto.url());
     awaitConnected(api, "bridges", "b", true);
   }
 
@@ -109,8 +109,8 @@ class BridgeTest {
   }
 
   private static String next(MqttSocket client) {
-    Packet.Publish one = client.receive();
-    return one.topic() + " " + text(one) + " " + one.qos();
+    Packet.Publish message = client.receive();
+    return message.topic() + " " + text(message) + " " + message.qos();
   }
 
   private void awaitError(String part) {
@@ -167,13 +167,13 @@ class BridgeTest {
                 .formatted(port, files.authority()));
     Path yaml = folder.resolve("relais.yaml");
 
-    String said =
+    String output =
         Commands.run(
             RelaisProcess.command(
                     List.of(), "config", "import", old.toString(), "-o", yaml.toString())
                 .toArray(String[]::new));
 
-    assertThat(said + Files.readString(yaml)).contains("Wrote").doesNotContain("a secret");
+    assertThat(output + Files.readString(yaml)).contains("Wrote").doesNotContain("a secret");
     RelaisProcess imported = closing(RelaisProcess.start(yaml));
     assertThat(next(there().subscribe("$SYS/broker/connection/+/state", 0)))
         .endsWith(".up/state 1 0");
@@ -223,7 +223,7 @@ class BridgeTest {
       throws IOException {
     int count = 1_500;
     startMosquitto("persistence true");
-    far.connected(MQTT_5, how -> how.id("audit").persistent())
+    far.connected(MQTT_5, options -> options.id("audit").persistent())
         .subscribe("there/out", 1)
         .disconnect();
     String[] settings = keys(BOTH + "protocol=3.1.1", mosquitto.url());
@@ -231,7 +231,7 @@ class BridgeTest {
     awaitConnected(nodes.api("n"), "bridges", "b", true);
     nodes.connect("n", "audit", Connecting::persistent).subscribe("here/in", 1).disconnect();
     mosquitto.process().terminate();
-    Flows.publish(nodes.connect("n", "sender", how -> how), "here/out", 2, 0, count);
+    Flows.publish(nodes.connect("n", "sender", options -> options), "here/out", 2, 0, count);
     assertThat(state(nodes.api("n"), "bridges", "b").get("backlog").asInt()).isEqualTo(count);
     nodes.kill("n");
     mosquitto.startAgain();
@@ -251,12 +251,12 @@ class BridgeTest {
       killed.process().kill();
     }
     nodes.startAlone("n", Map.of(), settings);
-    nodes.connect("n", "sender", how -> how).publish("here/out", Flows.END, 2);
+    nodes.connect("n", "sender", options -> options).publish("here/out", Flows.END, 2);
     there().publish("there/in", Flows.END, 2);
 
-    assertThat(drain(far.connected(MQTT_5, how -> how.id("audit").persistent().resuming())))
+    assertThat(drain(far.connected(MQTT_5, options -> options.id("audit").persistent().resuming())))
         .isEqualTo(Flows.numbers(count));
-    assertThat(drain(nodes.connect("n", "audit", how -> how.persistent().resuming())))
+    assertThat(drain(nodes.connect("n", "audit", options -> options.persistent().resuming())))
         .isEqualTo(Flows.numbers(count));
   }
 
@@ -356,7 +356,9 @@ class BridgeTest {
   @ValueSource(strings = {"5", "3.1.1"})
   void a_backlog_of_qos_2_does_not_overrun_mosquitto(String protocol) throws IOException {
     startMosquitto("persistence true");
-    far.connected(MQTT_5, how -> how.id("audit").persistent()).subscribe("#", 1).disconnect();
+    far.connected(MQTT_5, options -> options.id("audit").persistent())
+        .subscribe("#", 1)
+        .disconnect();
     mosquitto.process().terminate();
     startRelais(BOTH + "protocol=" + protocol, mosquitto.url());
     Flows.publish(here(), "here/a", 2, 0, 200);
@@ -364,7 +366,7 @@ class BridgeTest {
     soon(() -> assertThat(state(api, "bridges", "b").get("backlog").asInt()).isZero());
     here().publish("here/a", Flows.END, 2);
 
-    assertThat(drain(far.connected(MQTT_5, how -> how.id("audit").persistent().resuming())))
+    assertThat(drain(far.connected(MQTT_5, options -> options.id("audit").persistent().resuming())))
         .isEqualTo(Flows.numbers(200));
   }
 
@@ -386,15 +388,15 @@ class BridgeTest {
     var accepted =
         new FutureTask<>(
             () -> {
-              Socket one = server.accept();
-              one.getOutputStream().write(new byte[] {0x20, 3, 0, 0, 0}); // CONNACK
-              return one;
+              Socket socket = server.accept();
+              socket.getOutputStream().write(new byte[] {0x20, 3, 0, 0, 0}); // CONNACK
+              return socket;
             });
     Thread.ofPlatform().daemon().start(accepted);
     startRelais(
         "bridges.b. url=mqtt://127.0.0.1:%d topics.0.filter=a keep-alive=5s timeout=2s",
         server.getLocalPort());
-    Socket deaf = closing(accepted.get());
+    Socket nonReadingSocket = closing(accepted.get());
     MqttSocket sender = here();
     for (int i = 0; i < count; i++) {
       sender.publish("a", "x".repeat(500_000), 1);
@@ -404,7 +406,9 @@ class BridgeTest {
         () -> {
           try {
             for (int id = 1; id <= count; id++) {
-              deaf.getOutputStream().write(new byte[] {0x40, 2, 0, (byte) id}); // PUBACK
+              nonReadingSocket
+                  .getOutputStream()
+                  .write(new byte[] {0x40, 2, 0, (byte) id}); // PUBACK
             }
           } catch (IOException _) {
             return; // the bridge has closed the connection
@@ -420,7 +424,7 @@ class BridgeTest {
     startBridge(". limits.queue-messages=2 limits.queue-full=reject");
     relais
         .clients()
-        .connected(MQTT_5, how -> how.id("audit").persistent())
+        .connected(MQTT_5, options -> options.id("audit").persistent())
         .subscribe("#", 1)
         .disconnect();
     Flows.publish(there(), "there/a", 1, 0, 3);
@@ -428,7 +432,7 @@ class BridgeTest {
     MqttSocket audit =
         relais
             .clients()
-            .connected(MQTT_5, how -> how.id("audit").persistent().resuming())
+            .connected(MQTT_5, options -> options.id("audit").persistent().resuming())
             .timeout(TIMEOUT);
     assertThat(List.of(next(audit), next(audit), next(audit)))
         .containsExactly("here/a 0 1", "here/a 1 1", "here/a 2 1");
@@ -440,8 +444,9 @@ class BridgeTest {
     startBridge(
         "state-topic=online . authorization.rules.0. effect=allow action=all filter=# client-id=reader");
     MqttSocket local =
-        relais.clients().connected(MQTT_5, how -> how.id("reader")).subscribe("#", 1);
-    MqttSocket stranger = relais.clients().open(MQTT_5).sendConnect("$bridge/b", how -> how);
+        relais.clients().connected(MQTT_5, options -> options.id("reader")).subscribe("#", 1);
+    MqttSocket stranger =
+        relais.clients().open(MQTT_5).sendConnect("$bridge/b", options -> options);
     assertThat(stranger.expect(Packet.Connack.class).reason())
         .isEqualTo(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID);
     there().publish("there/a", "1", 1);
@@ -491,7 +496,7 @@ class BridgeTest {
     String other = leader.equals("n1") ? "n2" : "n1";
     MqttSocket local = nodes.connect(other, "audit", Connecting::persistent).subscribe("in", 1);
     MqttSocket remote = there().subscribe("out", 1);
-    MqttSocket sender = nodes.connect(other, "sender", how -> how).timeout(TIMEOUT);
+    MqttSocket sender = nodes.connect(other, "sender", options -> options).timeout(TIMEOUT);
 
     Flows.publish(sender, "out", 2, 0, 200);
     Flows.publish(there(), "in", 2, 0, 400);
@@ -596,7 +601,8 @@ class BridgeTest {
     assertThat(next(there().subscribe("r", 1))).isEqualTo("r new 1");
     there().publishRetained("r", Flows.END, 1);
     assertThat(
-            Stream.generate(() -> text(local.receive())).takeWhile(one -> !one.equals(Flows.END)))
+            Stream.generate(() -> text(local.receive()))
+                .takeWhile(payload -> !payload.equals(Flows.END)))
         .doesNotContain("old");
   }
 

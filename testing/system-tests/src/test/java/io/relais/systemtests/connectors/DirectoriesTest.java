@@ -120,9 +120,9 @@ class DirectoriesTest {
     startSlapd();
   }
 
-  private static String rows(String odd) {
+  private static String rows(String specialName) {
     return "INSERT INTO mqtt_user VALUES ('ann', %1$s), ('%2$s', %1$s), ('twin', %1$s), ('twin', %1$s), ('locked', NULL, NULL, NULL), ('damaged', 'secret', NULL, NULL);"
-        .formatted("'" + HASH + "', 'pepper', 'phone'", odd.replace("'", "''"));
+        .formatted("'" + HASH + "', 'pepper', 'phone'", specialName.replace("'", "''"));
   }
 
   private static void startRedis() throws IOException {
@@ -196,8 +196,8 @@ class DirectoriesTest {
     };
   }
 
-  /// @param more keys of the kind's section, or whole keys that begin with `auth`
-  private static EmbeddedRelais relais(Kind kind, String... more) {
+  /// @param extraSettings keys of the kind's section, or whole keys that begin with `auth`
+  private static EmbeddedRelais relais(Kind kind, String... extraSettings) {
     String password = "password=" + PostgresProcess.PASSWORD;
     List<String> keys =
         switch (kind) {
@@ -223,7 +223,7 @@ class DirectoriesTest {
           case LDAP_SEARCH, LDAP_DIRECT -> "authentication.ldap.";
         };
     return EmbeddedRelais.start(
-        Stream.of(List.of("url=" + url(kind), "timeout=30s"), keys, List.of(more))
+        Stream.of(List.of("url=" + url(kind), "timeout=30s"), keys, List.of(extraSettings))
             .flatMap(List::stream)
             .map(key -> key.startsWith("auth") ? key : section + key)
             .toArray(String[]::new));
@@ -238,10 +238,10 @@ class DirectoriesTest {
     try (var socket = new MqttSocket(username, Link.tcp(relais.tcp()), MQTT_5)) {
       socket.sendConnect(
           clientId,
-          how ->
+          options ->
               password == null
-                  ? how.username(username)
-                  : how.username(username).password(password));
+                  ? options.username(username)
+                  : options.username(username).password(password));
       return socket.expect(Packet.Connack.class, TIMEOUT).reason();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -527,9 +527,9 @@ class DirectoriesTest {
   @Test
   void explain_does_not_deny_a_user_that_a_directory_may_know() {
     try (var relais = relais(Kind.REDIS)) {
-      var answer = Api.ready(relais).post("/api/v1/explain/connect", "{\"username\": \"ann\"}");
+      var response = Api.ready(relais).post("/api/v1/explain/connect", "{\"username\": \"ann\"}");
 
-      assertThat(answer.is(200).body())
+      assertThat(response.is(200).body())
           .contains("authentication.redis decides")
           .doesNotContain("denied", "ignores");
     }
@@ -616,7 +616,7 @@ class DirectoriesTest {
             "authorization.rules.0.filter=a",
             "authorization.rules.0.group=night")) {
       MqttSocket ann = relais.clients().open(MQTT_5).timeout(TIMEOUT);
-      ann.connect("ann", how -> how.username("ann").password("secret"));
+      ann.connect("ann", options -> options.username("ann").password("secret"));
 
       ann.sendPublish("a", "1", 1, 1);
       ann.sendPublish("b", "1", 1, 2);

@@ -54,7 +54,7 @@ final class Flows {
         .is(200)
         .get("items")
         .valueStream()
-        .filter(one -> one.get("name").asString().equals(name))
+        .filter(item -> item.get("name").asString().equals(name))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no " + name));
   }
@@ -94,7 +94,7 @@ final class Flows {
   static List<Integer> drain(MqttSocket client) {
     client.timeout(TIMEOUT);
     return Stream.generate(() -> text(client.receive()))
-        .takeWhile(one -> !one.equals(END))
+        .takeWhile(payload -> !payload.equals(END))
         .map(Integer::valueOf)
         .toList();
   }

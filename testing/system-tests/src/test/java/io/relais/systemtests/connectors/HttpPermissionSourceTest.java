@@ -58,7 +58,9 @@ class HttpPermissionSourceTest {
   }
 
   private static MqttSocket connect(EmbeddedRelais relais, String user) {
-    return relais.clients().connected(MQTT_5, how -> how.id(user).username(user).persistent());
+    return relais
+        .clients()
+        .connected(MQTT_5, options -> options.id(user).username(user).persistent());
   }
 
   private static List<MqttSocket> subscribeDevices(EmbeddedRelais relais) {

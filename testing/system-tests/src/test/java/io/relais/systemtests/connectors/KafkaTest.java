@@ -147,7 +147,7 @@ class KafkaTest {
       Api api = Api.ready(relais);
       relais
           .clients()
-          .connected(MQTT_5, how -> how.id("plc"))
+          .connected(MQTT_5, options -> options.id("plc"))
           .publish("plant/2/large", "x".repeat(200_000), 1)
           .publish(
               "plant/2/press", "on", 1, false, Properties.builder().addUser("unit", "K").build());
@@ -161,7 +161,7 @@ class KafkaTest {
           2,
           all ->
               assertThat(all)
-                  .map(one -> one.key() + one.value().replace('"', '\''))
+                  .map(record -> record.key() + record.value().replace('"', '\''))
                   .singleElement()
                   .asString()
                   .startsWith("press{'id':")
@@ -277,7 +277,7 @@ class KafkaTest {
           0,
           all ->
               assertThat(all)
-                  .map(one -> one.key() + " " + one.value())
+                  .map(record -> record.key() + " " + record.value())
                   .containsExactly("home/kitchen 21.5"));
       soon(
           () ->
@@ -349,7 +349,9 @@ class KafkaTest {
         "t" + bytes,
         0,
         all ->
-            assertThat(all).map(one -> Integer.valueOf(one.value())).isEqualTo(Flows.numbers(999)));
+            assertThat(all)
+                .map(record -> Integer.valueOf(record.value()))
+                .isEqualTo(Flows.numbers(999)));
   }
 
   @Test
@@ -372,7 +374,7 @@ class KafkaTest {
           0,
           all ->
               assertThat(all)
-                  .map(one -> Integer.valueOf(one.value()))
+                  .map(record -> Integer.valueOf(record.value()))
                   .isEqualTo(Flows.numbers(100)));
     }
   }

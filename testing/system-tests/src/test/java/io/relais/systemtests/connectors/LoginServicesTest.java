@@ -142,7 +142,7 @@ class LoginServicesTest {
     """,
                     service.url(), files.authority()))) {
       var ann = relais.clients().open(MQTT_5).timeout(ProcessCluster.TIMEOUT);
-      ann.connect("ann", how -> how.username("ann").password(token.serialize()));
+      ann.connect("ann", options -> options.username("ann").password(token.serialize()));
       ann.sendPublish("a", "1", 1, 1);
 
       assertThat(ann.expect(Packet.Puback.class).reason().isError()).isFalse();
@@ -181,11 +181,12 @@ class LoginServicesTest {
                     name ->
                         clients
                             .open(MQTT_5)
-                            .sendConnect(name, how -> how.username(name).password("secret")))
+                            .sendConnect(
+                                name, options -> options.username(name).password("secret")))
                 .toList();
 
         assertThat(waiting)
-            .map(one -> one.expect(Packet.Connack.class, ProcessCluster.TIMEOUT).reason())
+            .map(socket -> socket.expect(Packet.Connack.class, ProcessCluster.TIMEOUT).reason())
             .containsOnly(ReasonCode.SUCCESS);
       }
     }

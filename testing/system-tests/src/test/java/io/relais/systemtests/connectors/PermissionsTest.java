@@ -39,13 +39,13 @@ class PermissionsTest {
   }
 
   private static MqttSocket check(EmbeddedRelais relais) {
-    MqttSocket client = relais.clients().connected(MQTT_5, how -> how.id("me"));
+    MqttSocket client = relais.clients().connected(MQTT_5, options -> options.id("me"));
     assertThat(
             client
                 .suback(
                     Properties.NONE,
                     Stream.of("own/me/+", "news", "own/#")
-                        .map(one -> MqttSocket.subscription(one, 1))
+                        .map(filter -> MqttSocket.subscription(filter, 1))
                         .toArray(Packet.Subscription[]::new))
                 .reasons())
         .map(ReasonCode::isError)
@@ -120,13 +120,14 @@ class PermissionsTest {
       try (var relais = start("type=redis", "url=" + server.url());
           Api api = Api.ready(relais)) {
         MqttSocket client = check(relais);
-        String question = Api.json("{'clientId': 'me', 'topic': 'own/me/a'}");
-        assertThat(api.post("/api/v1/explain/publish", question).body())
+        String request = Api.json("{'clientId': 'me', 'topic': 'own/me/a'}");
+        assertThat(api.post("/api/v1/explain/publish", request).body())
             .contains("authorization.sources.0 (redis) allows this");
         MqttSocket leaving =
             relais
                 .clients()
-                .connected(MQTT_5, how -> how.id("me2").will("own/me2/will", "x", 0, false));
+                .connected(
+                    MQTT_5, options -> options.id("me2").will("own/me2/will", "x", 0, false));
         redis.hdel("mqtt_acl:", "own/${clientid}/#");
         redis.clientKill(new ClientKillParams().type(ClientType.NORMAL)); // the pool is now stale
         api.delete("/api/v1/authorization/cache").is(204);
@@ -140,7 +141,7 @@ class PermissionsTest {
 
         assertThat(client.expect(Packet.Disconnect.class).reason())
             .isNotEqualTo(ReasonCode.NOT_AUTHORIZED);
-        assertThat(api.post("/api/v1/explain/publish", question).body())
+        assertThat(api.post("/api/v1/explain/publish", request).body())
             .contains("(redis)", "would have to try again");
         await()
             .untilAsserted(

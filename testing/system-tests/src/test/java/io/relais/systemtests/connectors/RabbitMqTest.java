@@ -160,7 +160,10 @@ class RabbitMqTest {
 
       List<String> arrived = new CopyOnWriteArrayList<>();
       channel.basicConsume(
-          "small", true, (_, one) -> arrived.add(new String(one.getBody(), UTF_8)), _ -> {});
+          "small",
+          true,
+          (_, delivery) -> arrived.add(new String(delivery.getBody(), UTF_8)),
+          _ -> {});
       soon(() -> assertThat(arrived).containsExactly("0", "1", "2", "3", "4"));
     }
   }
@@ -189,7 +192,7 @@ class RabbitMqTest {
       channel.basicConsume(
           queue,
           true,
-          (_, one) -> arrived.add(Integer.valueOf(new String(one.getBody(), UTF_8))),
+          (_, delivery) -> arrived.add(Integer.valueOf(new String(delivery.getBody(), UTF_8))),
           _ -> {});
       soon(() -> assertThat(arrived).isEqualTo(Flows.numbers(999)));
     }

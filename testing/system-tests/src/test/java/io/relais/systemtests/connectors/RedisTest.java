@@ -110,7 +110,7 @@ class RedisTest {
       awaitConnected(api, "sources", "s", true);
       relais
           .clients()
-          .connected(MQTT_5, how -> how.id("audit").persistent())
+          .connected(MQTT_5, options -> options.id("audit").persistent())
           .subscribe("#", 1)
           .disconnect();
       for (String device : List.of("$delayed/1", "#", "lamp", "fan")) {
@@ -125,7 +125,7 @@ class RedisTest {
       MqttSocket audit =
           relais
               .clients()
-              .connected(MQTT_5, how -> how.id("audit").persistent().resuming())
+              .connected(MQTT_5, options -> options.id("audit").persistent().resuming())
               .timeout(TIMEOUT);
       assertThat(text(audit.receive())).isEqualTo(Api.json("{'device':'lamp'}"));
       assertThat(audit.receive().topic()).isEqualTo("fan/set");
@@ -218,7 +218,7 @@ class RedisTest {
       }
 
       assertThat(redis.xrange(bytes + ":good", "-", "+"))
-          .map(one -> Integer.valueOf(one.getFields().get("payload")))
+          .map(entry -> Integer.valueOf(entry.getFields().get("payload")))
           .isEqualTo(Flows.numbers(999));
     }
   }

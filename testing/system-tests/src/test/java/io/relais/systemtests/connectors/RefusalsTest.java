@@ -42,11 +42,11 @@ class RefusalsTest {
             .results()
             .map(match -> Integer.valueOf(match.group(1)))
             .toList();
-    int answer = numbers.isEmpty() ? 204 : status.applyAsInt(numbers);
-    if (answer == 204) {
+    int statusCode = numbers.isEmpty() ? 204 : status.applyAsInt(numbers);
+    if (statusCode == 204) {
       taken.addAll(numbers);
     }
-    return new Response(answer);
+    return new Response(statusCode);
   }
 
   @AfterEach

@@ -37,8 +37,8 @@ final class RoundTrip {
     awaitConnected(nodes.api("n"), "sources", "s", true);
     nodes.connect("n", "audit", Connecting::persistent).subscribe("back/out", 1).disconnect();
     MqttSocket watcher =
-        nodes.connect("n", "watcher", how -> how).timeout(TIMEOUT).subscribe("back/out", 0);
-    MqttSocket sender = nodes.connect("n", "sender", how -> how).timeout(TIMEOUT);
+        nodes.connect("n", "watcher", options -> options).timeout(TIMEOUT).subscribe("back/out", 0);
+    MqttSocket sender = nodes.connect("n", "sender", options -> options).timeout(TIMEOUT);
 
     var load =
         CompletableFuture.runAsync(
@@ -51,9 +51,10 @@ final class RoundTrip {
     var _ = Stream.generate(() -> text(watcher.receive())).anyMatch(String.valueOf(PART)::equals);
     nodes.kill("n");
     nodes.startAlone("n", Map.of(), settings);
-    nodes.connect("n", "sender", how -> how).publish("out", Flows.END, 1);
+    nodes.connect("n", "sender", options -> options).publish("out", Flows.END, 1);
 
-    List<Integer> arrived = drain(nodes.connect("n", "audit", how -> how.persistent().resuming()));
+    List<Integer> arrived =
+        drain(nodes.connect("n", "audit", options -> options.persistent().resuming()));
     assertThat(arrived.stream().distinct().toList()).isEqualTo(Flows.numbers(2 * PART));
     System.out.printf(
         "%s: %d messages, %d duplicates%n", keys, 2 * PART, arrived.size() - 2 * PART);

@@ -47,11 +47,11 @@ final class Chromium implements BeforeAllCallback {
   }
 
   static Browser browser() {
-    Started now = started;
-    if (now == null) {
+    Started instance = started;
+    if (instance == null) {
       throw new IllegalStateException("the test class lacks @ExtendWith(Chromium.class)");
     }
-    return now.browser();
+    return instance.browser();
   }
 
   private static AutoCloseable start() {
@@ -78,8 +78,8 @@ final class Chromium implements BeforeAllCallback {
                             "--disable-component-update",
                             "--disable-sync")));
     PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT_MILLIS);
-    var now = new Started(playwright, browser);
-    started = now;
-    return now;
+    var instance = new Started(playwright, browser);
+    started = instance;
+    return instance;
   }
 }

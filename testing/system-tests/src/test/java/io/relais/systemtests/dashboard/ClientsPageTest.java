@@ -66,7 +66,7 @@ class ClientsPageTest {
   void one_list_has_refused_clients_and_sessions_on_all_its_pages() {
     api.post("/api/v1/bans", json("{'kind': 'client', 'value': 'burglar'}")).is(201);
     MqttSocket burglar = clients.open(MQTT_3_1_1);
-    burglar.sendConnect("burglar", how -> how);
+    burglar.sendConnect("burglar", options -> options);
     burglar.expect(Packet.Connack.class);
     for (int i = 100; i <= 200; i++) {
       connect("lamp-" + i);

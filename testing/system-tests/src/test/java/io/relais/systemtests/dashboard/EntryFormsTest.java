@@ -36,15 +36,15 @@ class EntryFormsTest {
 
   @Test
   void a_bridge_is_tested_before_it_is_saved() {
-    try (var far = EmbeddedRelais.start();
+    try (var remote = EmbeddedRelais.start();
         Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.page().locator("main");
-      Api.ready(far)
+      Api.ready(remote)
           .post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'anns password'}"))
           .is(201);
       visitor.turn("/bridges").button("Add bridge").click();
       input(visitor, "Name").fill("garage");
-      input(visitor, "URL").fill("mqtt://127.0.0.1:" + far.tcp().getPort());
+      input(visitor, "URL").fill("mqtt://127.0.0.1:" + remote.tcp().getPort());
       input(visitor, "Topic filter").fill("door/#");
       input(visitor, "User name").fill("ann");
       test(visitor, "refused the connection");

@@ -107,7 +107,7 @@ class EveryPageTest {
     api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/{machine}/{field}'}")).is(204);
     HistoryPagesTest.publish(api, "plant/boiler/state", "{broken");
     MqttSocket boiler = clients.open(ProtocolVersion.MQTT_5);
-    boiler.connect("boiler-1", how -> how.sessionExpiry(3_600));
+    boiler.connect("boiler-1", options -> options.sessionExpiry(3_600));
     boiler.subscribe("plant/#", 1);
     api.post(
             "/api/v1/publish",
@@ -147,13 +147,13 @@ class EveryPageTest {
   @Test
   void every_page_is_there_in_english_and_breaks_no_rule_of_accessibility() throws IOException {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      List<String> wrong = new ArrayList<>();
+      List<String> problems = new ArrayList<>();
       for (String path : PAGES) {
-        wrong.addAll(visit(visitor, path, "en-GB"));
-        wrong.addAll(violations(visitor.page()));
+        problems.addAll(visit(visitor, path, "en-GB"));
+        problems.addAll(violations(visitor.page()));
       }
 
-      assertThat(wrong).isEmpty();
+      assertThat(problems).isEmpty();
     }
   }
 
@@ -265,7 +265,7 @@ class EveryPageTest {
 
   /// @return what is wrong with the page
   private static List<String> visit(Visitor visitor, String path, String locale) {
-    List<String> wrong = new ArrayList<>();
+    List<String> problems = new ArrayList<>();
     visitor.turn(path);
     settle(visitor.page());
     Map<?, ?> seen =
@@ -284,23 +284,24 @@ class EveryPageTest {
                         """);
     String text = String.valueOf(seen.get("text"));
     if (seen.get("wide") instanceof Integer wide && wide > 0) {
-      wrong.add(path + " is wider than the window by " + seen.get("wide"));
+      problems.add(path + " is wider than the window by " + seen.get("wide"));
     }
     if (!locale.startsWith(String.valueOf(seen.get("lang")))) {
-      wrong.add(path + " is in " + seen.get("lang"));
+      problems.add(path + " is in " + seen.get("lang"));
     }
     if (!Integer.valueOf(1).equals(seen.get("h1"))) {
-      wrong.add(path + " has not one heading of level 1 but " + seen.get("h1"));
+      problems.add(path + " has not one heading of level 1 but " + seen.get("h1"));
     }
-    for (String hole : List.of("undefined", "NaN", "[object", "Infinity", "function", ".md)")) {
-      if (text.contains(hole)) {
-        wrong.add(path + " says " + hole);
+    for (String suspiciousText :
+        List.of("undefined", "NaN", "[object", "Infinity", "function", ".md)")) {
+      if (text.contains(suspiciousText)) {
+        problems.add(path + " says " + suspiciousText);
       }
     }
     if (text.contains("This page has crashed")) {
-      wrong.add(path + " broke: " + text);
+      problems.add(path + " broke: " + text);
     }
-    return wrong;
+    return problems;
   }
 
   /// What a page asks for first was answered.

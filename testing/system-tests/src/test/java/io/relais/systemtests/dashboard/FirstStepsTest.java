@@ -297,9 +297,9 @@ class FirstStepsTest {
       String python =
           visitor.turn("/connect?tab=python").page().getByLabel("Python 1").textContent();
 
-      Path ofMosquitto = run(relais, folder, "sh", "exec " + subscribe);
+      Path mosquittoOutput = run(relais, folder, "sh", "exec " + subscribe);
       awaitCount(api, "subscriptions", 1);
-      Path ofPython = run(relais, folder, "/usr/bin/python3", python);
+      Path pythonOutput = run(relais, folder, "/usr/bin/python3", python);
       awaitCount(api, "subscriptions", 2);
       run(relais, folder, "sh", "exec " + publish);
 
@@ -308,10 +308,10 @@ class FirstStepsTest {
           .atMost(TIMEOUT)
           .until(
               () ->
-                  ofMosquitto.toFile().length() >= 2L * line.length()
-                      && ofPython.toFile().length() >= line.length());
-      assertThat(ofMosquitto).content().isEqualTo(line + line);
-      assertThat(ofPython).content().isEqualTo(line);
+                  mosquittoOutput.toFile().length() >= 2L * line.length()
+                      && pythonOutput.toFile().length() >= line.length());
+      assertThat(mosquittoOutput).content().isEqualTo(line + line);
+      assertThat(pythonOutput).content().isEqualTo(line);
     }
   }
 

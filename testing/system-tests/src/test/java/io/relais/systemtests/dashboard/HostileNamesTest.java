@@ -44,7 +44,7 @@ class HostileNamesTest {
     List<String> ids = new ArrayList<>();
     for (String name : List.of(MARKUP, TURNED, LONG)) {
       MqttSocket client = clients.open(ProtocolVersion.MQTT_5);
-      client.connect(name, how -> how.sessionExpiry(600).username(name));
+      client.connect(name, options -> options.sessionExpiry(600).username(name));
       client.subscribe(name, 1);
       ids.add(name);
     }
@@ -94,7 +94,7 @@ class HostileNamesTest {
       pages.add("/clients/" + markup.replace("+", "%20") + "?tab=subscriptions");
       pages.add("/topics?topic=" + markup);
       pages.add("/history?measurement=all&field=" + markup + "&tag=topic:" + markup);
-      List<String> wrong = new ArrayList<>();
+      List<String> problems = new ArrayList<>();
 
       for (String path : pages) {
         for (int width : new int[] {1_440, 360}) {
@@ -110,15 +110,15 @@ class HostileNamesTest {
                       "document.querySelectorAll('main img, main b').length + (window.broken ??"
                           + " 0)");
           if (((Number) wider).intValue() > 0) {
-            wrong.add(path + " is wider than " + width + " by " + wider);
+            problems.add(path + " is wider than " + width + " by " + wider);
           }
           if (!Integer.valueOf(0).equals(injected)) {
-            wrong.add(path + " took markup for its own");
+            problems.add(path + " took markup for its own");
           }
         }
       }
 
-      assertThat(wrong).isEmpty();
+      assertThat(problems).isEmpty();
       visitor.turn("/clients");
       EveryPageTest.settle(visitor.page());
       assertThat(visitor.page().locator("main table").innerText())

@@ -37,9 +37,9 @@ final class Plant implements AutoCloseable {
     listen(broker, "scada", "plant/#");
     listen(broker, "historian", "plant/+/+/state", "$share/store/plant/#");
     listen(broker, "alerts", "plant/+/boiler/#");
-    Mqtt5BlockingClient away = listen(broker, "tablet-7", "plant/lyon/#");
-    listeners.remove(away);
-    away.disconnect();
+    Mqtt5BlockingClient offline = listen(broker, "tablet-7", "plant/lyon/#");
+    listeners.remove(offline);
+    offline.disconnect();
     for (String site : SITES) {
       for (String kind : MACHINES) {
         Mqtt5BlockingClient client = client(broker, site + "-" + kind);

@@ -1,6 +1,5 @@
 package io.relais.systemtests.dashboard;
 
-
 import com.sun.net.httpserver.HttpExchange;
 import io.relais.runtime.FakeHttpServer;
 import io.relais.runtime.FakeHttpServer.Response;
@@ -54,13 +53,13 @@ final class PrefixProxy implements AutoCloseable {
           .getOrDefault(name, List.of())
           .forEach(value -> request.header(name, value));
     }
-    var answer =
+    var response =
         client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofInputStream()).join();
     try (exchange;
-        InputStream body = answer.body()) {
-      exchange.getResponseHeaders().putAll(answer.headers().map());
+        InputStream body = response.body()) {
+      exchange.getResponseHeaders().putAll(response.headers().map());
       exchange.getResponseHeaders().remove("Content-Length");
-      exchange.sendResponseHeaders(answer.statusCode(), answer.statusCode() == 204 ? -1 : 0);
+      exchange.sendResponseHeaders(response.statusCode(), response.statusCode() == 204 ? -1 : 0);
       byte[] part = new byte[8_192];
       for (int length = body.read(part); length > 0; length = body.read(part)) {
         exchange.getResponseBody().write(part, 0, length);

@@ -76,7 +76,7 @@ class ReadingTest {
               plot.y + plot.height / 2,
               new Mouse.MoveOptions().setSteps(4));
       page.waitForResponse(
-          answer -> answer.url().matches(".*/metrics/history.*&to=.*") && answer.ok(),
+          response -> response.url().matches(".*/metrics/history.*&to=.*") && response.ok(),
           () -> page.mouse().up());
 
       assertThat(page).hasURL(Pattern.compile("zoom=\\d+-\\d+"));

@@ -61,7 +61,9 @@ class ScreenshotsTest {
     Plant.recordDay(api);
     relais.closing(new Plant(relais.tcp()));
     Plant.settings()
-        .forEach((call, body) -> api.post(call, body).is(call.endsWith("publish") ? 200 : 201));
+        .forEach(
+            (endpoint, body) ->
+                api.post(endpoint, body).is(endpoint.endsWith("publish") ? 200 : 201));
     Files.createDirectories(FOLDER);
     // So that charts have a line to show.
     Awaitility.await()

@@ -54,13 +54,13 @@ final class Changer {
     boolean on = states[i] != State.ON;
     states[i] = State.UNKNOWN;
     int packetId = 2 + random.nextInt(1_000);
-    Packet answer =
+    Packet response =
         session.ask(
             on
                 ? new Packet.Subscribe(
                     packetId, Properties.NONE, List.of(MqttSocket.subscription("x/" + i, 1)))
                 : new Packet.Unsubscribe(packetId, Properties.NONE, List.of("x/" + i)));
-    if (answer == null) {
+    if (response == null) {
       return false;
     }
     states[i] = on ? State.ON : State.OFF;
@@ -83,13 +83,13 @@ final class Changer {
     }
     for (int i = 0; i < FILTERS; i++) {
       // All of one publisher came before its last one.
-      boolean there = session.count("x/" + i + " " + Book.head("x/" + i, numbers[i])) > 0;
-      if (there && states[i] == State.OFF) {
+      boolean subscribed = session.count("x/" + i + " " + Book.head("x/" + i, numbers[i])) > 0;
+      if (subscribed && states[i] == State.OFF) {
         history.violation("changer: x/" + i + " is subscribed, its UNSUBACK was seen");
-      } else if (!there && states[i] == State.ON) {
+      } else if (!subscribed && states[i] == State.ON) {
         history.violation("changer: x/" + i + " is not subscribed, its SUBACK was seen");
       }
-      states[i] = there ? State.ON : State.OFF;
+      states[i] = subscribed ? State.ON : State.OFF;
     }
     return true;
   }

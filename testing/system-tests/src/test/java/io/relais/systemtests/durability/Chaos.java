@@ -134,14 +134,14 @@ final class Chaos implements AutoCloseable {
   }
 
   private void start() {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     RelaisProcess launched =
         RelaisProcess.launch(
             disk.environment(), "store=disk", "data=" + disk.watched().resolve("data"));
     broker = launched;
     try {
       launched.process().awaitReady();
-      lastStartNanos = System.nanoTime() - begun;
+      lastStartNanos = System.nanoTime() - startNanos;
       history.note("the broker is ready, process " + launched.process().pid());
       fates.up();
     } catch (AssertionError e) {
@@ -171,29 +171,29 @@ final class Chaos implements AutoCloseable {
       }
     }
     long seed = random.nextLong();
-    CountDownLatch over = new CountDownLatch(1);
+    CountDownLatch crashed = new CountDownLatch(1);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       int index = 0;
       for (Producer producer : producers) {
-        Random own = new Random(seed + ++index);
+        Random threadRandom = new Random(seed + ++index);
         int number = index;
-        threads.execute(() -> publish(producer, number, to, own, over));
+        threads.execute(() -> publish(producer, number, to, threadRandom, crashed));
       }
       threads.execute(
           () -> {
-            Random own = new Random(seed - 1);
-            while (over.getCount() > 0 && changer.change(own)) {
-              pause(own, 20);
+            Random threadRandom = new Random(seed - 1);
+            while (crashed.getCount() > 0 && changer.change(threadRandom)) {
+              pause(threadRandom, 20);
             }
           });
       threads.execute(
           () -> {
-            Random own = new Random(seed - 2);
-            for (int i = 0; i < 40 && over.getCount() > 0; i++) {
-              if (!leavers.come(to, own, witness)) {
+            Random threadRandom = new Random(seed - 2);
+            for (int i = 0; i < 40 && crashed.getCount() > 0; i++) {
+              if (!leavers.come(to, threadRandom, witness)) {
                 return;
               }
-              pause(own, 60);
+              pause(threadRandom, 60);
             }
           });
       if (random.nextInt(3) == 0) {
@@ -205,17 +205,17 @@ final class Chaos implements AutoCloseable {
       }
       if (random.nextInt(3) == 0) {
         Consumer moving = consumers.get(random.nextInt(consumers.size()));
-        Random own = new Random(seed - 3);
+        Random threadRandom = new Random(seed - 3);
         threads.execute(
             () -> {
-              pause(own, 300);
+              pause(threadRandom, 300);
               moving.leave();
               moving.resume(to);
             });
       }
       pause(random, LOAD_MILLIS_MAX);
       crash(crash);
-      over.countDown();
+      crashed.countDown();
       if (crash == Crash.NETWORK) {
         cutAll();
       }
@@ -271,23 +271,27 @@ final class Chaos implements AutoCloseable {
   }
 
   private void publish(
-      Producer producer, int number, InetSocketAddress to, Random own, CountDownLatch over) {
-    for (int i = 0; i < MESSAGES_MAX && over.getCount() > 0; i++) {
-      int choice = own.nextInt(100);
+      Producer producer,
+      int number,
+      InetSocketAddress to,
+      Random threadRandom,
+      CountDownLatch crashed) {
+    for (int i = 0; i < MESSAGES_MAX && crashed.getCount() > 0; i++) {
+      int choice = threadRandom.nextInt(100);
       int sent;
       if (choice < 45) {
         sent = producer.publish("", "c/" + producer.id() + "/q1", 1, false, Book::payload);
       } else if (choice < 90) {
         sent = producer.publish("", "c/" + producer.id() + "/q2", 2, false, Book::payload);
       } else if (choice < 99 && number == 3) {
-        sent = retained.publish(producer, own);
+        sent = retained.publish(producer, threadRandom);
       } else if (choice < 92 && number == 1) {
-        sent = fates.delay(producer, 1 + own.nextInt(3), 1 + own.nextInt(2));
-      } else if (choice == 99 && own.nextInt(4) == 0) {
+        sent = fates.delay(producer, 1 + threadRandom.nextInt(3), 1 + threadRandom.nextInt(2));
+      } else if (choice == 99 && threadRandom.nextInt(4) == 0) {
         producer.cut();
         sent = producer.resume(to) ? 1 : 0;
       } else {
-        pause(own, 8);
+        pause(threadRandom, 8);
         continue;
       }
       if (sent == 0) {
@@ -334,9 +338,9 @@ final class Chaos implements AutoCloseable {
     fates.check();
   }
 
-  private void resumed(String who, boolean stands) {
-    if (!stands) {
-      history.violation(who + " cannot resume");
+  private void resumed(String clientId, boolean connected) {
+    if (!connected) {
+      history.violation(clientId + " cannot resume");
     }
   }
 

@@ -113,12 +113,12 @@ final class ClusterChaos implements AutoCloseable {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       int index = 0;
       for (Producer producer : producers) {
-        Random own = new Random(seed + ++index);
-        threads.execute(() -> publish(producer, own));
+        Random threadRandom = new Random(seed + ++index);
+        threads.execute(() -> publish(producer, threadRandom));
       }
       for (Consumer consumer : hopping()) {
-        Random own = new Random(seed + ++index);
-        threads.execute(() -> hop(consumer, own));
+        Random threadRandom = new Random(seed + ++index);
+        threads.execute(() -> hop(consumer, threadRandom));
       }
       threads.execute(() -> change(new Random(seed - 1)));
       if (!isCut(event)) { // else the others may see the end of a client before it does
@@ -182,13 +182,13 @@ final class ClusterChaos implements AutoCloseable {
   }
 
   private List<Integer> begin(Event event) {
-    int one = random.nextInt(Nodes.COUNT);
-    List<Integer> some =
+    int victim = random.nextInt(Nodes.COUNT);
+    List<Integer> affected =
         switch (event) {
           case CALM, KILL_LOG -> List.of();
-          case KILL_ONE, CUT_POWER_OF_ONE, CUT_OFF, GIVE_UP -> List.of(one);
+          case KILL_ONE, CUT_POWER_OF_ONE, CUT_OFF, GIVE_UP -> List.of(victim);
           case KILL_LEADER -> List.of(nodes.leader());
-          case KILL_TWO -> List.of(one, (one + 1) % Nodes.COUNT);
+          case KILL_TWO -> List.of(victim, (victim + 1) % Nodes.COUNT);
           case KILL_ALL, CUT_POWER_OF_ALL -> all();
         };
     if (event == Event.KILL_LOG) {
@@ -197,17 +197,17 @@ final class ClusterChaos implements AutoCloseable {
       nodes.restartLog();
       fates.up();
     }
-    if (!some.isEmpty()) {
-      some.forEach(reachable::remove);
-      history.note("gone from now on: " + some);
+    if (!affected.isEmpty()) {
+      affected.forEach(reachable::remove);
+      history.note("gone from now on: " + affected);
       book.killed();
       fates.down();
-      some.forEach(isCut(event) ? nodes::cutOff : nodes::kill);
+      affected.forEach(isCut(event) ? nodes::cutOff : nodes::kill);
       if (event == Event.CUT_POWER_OF_ONE || event == Event.CUT_POWER_OF_ALL) {
-        some.forEach(node -> history.note(nodes.cutPower(node, random)));
+        affected.forEach(node -> history.note(nodes.cutPower(node, random)));
       }
     }
-    return some;
+    return affected;
   }
 
   private void end(Event event, List<Integer> gone) {
@@ -224,9 +224,10 @@ final class ClusterChaos implements AutoCloseable {
     reachable.addAll(gone);
   }
 
-  private InetSocketAddress any(Random own) {
-    List<Integer> some = List.copyOf(reachable);
-    return nodes.address(some.isEmpty() ? 0 : some.get(own.nextInt(some.size())));
+  private InetSocketAddress any(Random threadRandom) {
+    List<Integer> candidates = List.copyOf(reachable);
+    return nodes.address(
+        candidates.isEmpty() ? 0 : candidates.get(threadRandom.nextInt(candidates.size())));
   }
 
   /// The event's moment is what is tried here; nothing is waited for.
@@ -236,68 +237,68 @@ final class ClusterChaos implements AutoCloseable {
 
   // Load
 
-  private void publish(Producer producer, Random own) {
+  private void publish(Producer producer, Random threadRandom) {
     boolean retains = producer == producers.getFirst();
     for (int i = 0; i < MESSAGES_MAX && !over; i++) {
-      int choice = own.nextInt(100);
+      int choice = threadRandom.nextInt(100);
       int sent;
       if (choice < 40) {
         sent = producer.publish("", "c/" + producer.id() + "/q1", 1, false, Book::payload);
       } else if (choice < 80) {
         sent = producer.publish("", "c/" + producer.id() + "/q2", 2, false, Book::payload);
       } else if (choice < 90) {
-        sent = Sharing.publish(producer, own);
+        sent = Sharing.publish(producer, threadRandom);
       } else if (choice < 91) {
-        sent = fates.delay(producer, 1 + own.nextInt(3), 1 + own.nextInt(2));
+        sent = fates.delay(producer, 1 + threadRandom.nextInt(3), 1 + threadRandom.nextInt(2));
       } else if (choice < 97 && retains) {
-        sent = retained.publish(producer, own);
+        sent = retained.publish(producer, threadRandom);
       } else if (choice == 99) {
         sent = 0; // goes elsewhere, with all that is not acknowledged
       } else {
-        pause(own, 8);
+        pause(threadRandom, 8);
         continue;
       }
-      while (sent == 0 && !over && !producer.resume(any(own))) {
-        pause(own, 50);
+      while (sent == 0 && !over && !producer.resume(any(threadRandom))) {
+        pause(threadRandom, 50);
       }
     }
   }
 
-  private void hop(Consumer consumer, Random own) {
+  private void hop(Consumer consumer, Random threadRandom) {
     while (!over) {
-      consumer.lazy(own.nextInt(3) == 0 ? own.nextInt(10) : 0);
-      switch (own.nextInt(4)) {
+      consumer.lazy(threadRandom.nextInt(3) == 0 ? threadRandom.nextInt(10) : 0);
+      switch (threadRandom.nextInt(4)) {
         case 0 -> consumer.leave();
         case 1 -> {
           consumer.abandon();
-          consumer.resume(any(own));
+          consumer.resume(any(threadRandom));
         }
-        default -> consumer.resume(any(own));
+        default -> consumer.resume(any(threadRandom));
       }
-      pause(own, 150);
+      pause(threadRandom, 150);
     }
   }
 
-  private void change(Random own) {
+  private void change(Random threadRandom) {
     while (!over) {
-      if (!changer.change(own)) {
-        changer.resume(any(own));
+      if (!changer.change(threadRandom)) {
+        changer.resume(any(threadRandom));
       }
-      pause(own, 20);
+      pause(threadRandom, 20);
     }
   }
 
-  private void comeAndGo(Random own) {
+  private void comeAndGo(Random threadRandom) {
     while (!over) {
-      InetSocketAddress to = any(own);
+      InetSocketAddress to = any(threadRandom);
       // On the same node, so that what it sees acknowledged is behind what they did.
-      boolean stands = witness.resume(to);
-      if (!stands) {
-        pause(own, 50);
+      boolean connected = witness.resume(to);
+      if (!connected) {
+        pause(threadRandom, 50);
       }
-      while (stands && !over) {
-        stands = own.nextInt(5) > 0 && leavers.come(to, own, witness);
-        pause(own, 60);
+      while (connected && !over) {
+        connected = threadRandom.nextInt(5) > 0 && leavers.come(to, threadRandom, witness);
+        pause(threadRandom, 60);
       }
     }
   }
@@ -364,14 +365,15 @@ final class ClusterChaos implements AutoCloseable {
   }
 
   /// Does it again until it works.
-  private void achieve(String failure, long untilNanos, BooleanSupplier works, Runnable comeBack) {
-    while (!works.getAsBoolean()) {
+  private void achieve(
+      String failure, long untilNanos, BooleanSupplier condition, Runnable reconnect) {
+    while (!condition.getAsBoolean()) {
       if (System.nanoTime() > untilNanos) {
         history.violation(failure);
         return;
       }
       pause(random, 20);
-      comeBack.run();
+      reconnect.run();
     }
   }
 

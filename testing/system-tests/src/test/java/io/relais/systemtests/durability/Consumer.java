@@ -94,13 +94,13 @@ final class Consumer {
         return true;
       }
     }
-    Packet answer =
+    Packet response =
         fresh.ask(
             new Packet.Subscribe(
                 1,
                 Properties.NONE,
                 filters.stream().map(filter -> MqttSocket.subscription(filter, 2)).toList()));
-    if (!(answer instanceof Packet.Suback suback)) {
+    if (!(response instanceof Packet.Suback suback)) {
       return false;
     }
     synchronized (this) {
@@ -190,16 +190,16 @@ final class Consumer {
   }
 
   private void onMessage(Packet.Publish message) {
-    String what = message.topic() + " " + Book.head(message.payload());
+    String key = message.topic() + " " + Book.head(message.payload());
     if (message.qos() == 2) {
       String before = open.get(message.packetId());
       if (before == null) {
-        open.put(message.packetId(), what);
+        open.put(message.packetId(), key);
         arrived(message);
-      } else if (!before.equals(what)) {
+      } else if (!before.equals(key)) {
         history.violation(
             "%s: packet id %d stood for [%s], which was not released, and now for [%s]"
-                .formatted(id, message.packetId(), before, what));
+                .formatted(id, message.packetId(), before, key));
       }
       answer(new Packet.Pubrec(message.packetId(), ReasonCode.SUCCESS, Properties.NONE));
     } else {

@@ -107,7 +107,7 @@ class DiskFaultsTest {
     assertThat(keeper.resume(broker.tcp())).isTrue();
     List<String> lost =
         keeper.missing(System.nanoTime() + TimeUnit.SECONDS.toNanos(2)).stream()
-            .filter(told -> told.contains("(acknowledged"))
+            .filter(description -> description.contains("(acknowledged"))
             .toList();
     assertThat(lost).as("acknowledged and not there").isEmpty();
     assertThat(producer.resume(broker.tcp())).isTrue();
@@ -206,18 +206,18 @@ class DiskFaultsTest {
                   }));
     }
 
-    int most = 0;
-    int held = 0;
+    int peak = 0;
+    int peakAfterGc = 0;
     long start = System.nanoTime();
     for (int second = 1; second <= 6; second++) {
       while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(second)
           && threads.stream().anyMatch(Thread::isAlive)) {
-        most = Math.max(most, memory.mebibytes());
+        peak = Math.max(peak, memory.mebibytes());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
       // What is merely not collected yet is no sign of missing back-pressure.
       memory.collect();
-      held = Math.max(held, memory.mebibytes());
+      peakAfterGc = Math.max(peakAfterGc, memory.mebibytes());
     }
     int acknowledged = acks.get();
     pushing.forEach(Endpoint::cut);
@@ -227,10 +227,10 @@ class DiskFaultsTest {
 
     System.out.printf(
         "slow disk: %,d of %,d messages of 64 KiB acknowledged in 6 s, resident %d MiB before, %d at most, %d collected%n",
-        acknowledged, sent.get(), before, most, held);
+        acknowledged, sent.get(), before, peak, peakAfterGc);
     assertThat(acknowledged).isPositive();
     // 5 GiB wait to be pushed.
-    assertThat(held).as("resident MiB, %d before", before).isLessThan(before + 320);
+    assertThat(peakAfterGc).as("resident MiB, %d before", before).isLessThan(before + 320);
     disk.heal();
   }
 }

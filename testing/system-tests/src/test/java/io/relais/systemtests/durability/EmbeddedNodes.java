@@ -62,8 +62,8 @@ final class EmbeddedNodes implements Nodes {
   }
 
   @Override
-  public void start(Iterable<Integer> some) {
-    for (int node : some) {
+  public void start(Iterable<Integer> indexes) {
+    for (int node : indexes) {
       String name = name(node);
       nodes.set(
           node,
@@ -112,11 +112,11 @@ final class EmbeddedNodes implements Nodes {
 
   private List<String> records(int node) {
     var store = nodes.get(node).administration().store();
-    var answer = new CompletableFuture<List<String>>();
+    var result = new CompletableFuture<List<String>>();
     var lane = store.lane(Runnable::run);
-    lane.look(state -> records(state, new TreeSet<>(store.clientIds())), answer::complete);
+    lane.look(state -> records(state, new TreeSet<>(store.clientIds())), result::complete);
     lane.flush();
-    return answer.orTimeout(15, TimeUnit.SECONDS).join();
+    return result.orTimeout(15, TimeUnit.SECONDS).join();
   }
 
   private static List<String> records(KeptState state, Iterable<String> clients) {

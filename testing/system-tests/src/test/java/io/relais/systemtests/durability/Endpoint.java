@@ -148,19 +148,19 @@ public final class Endpoint {
       return null;
     }
     try {
-      Packet answer = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
-      if (answer == null) {
+      Packet response = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
+      if (response == null) {
         history.failure(
             "%s: no answer to %s within %d s"
                 .formatted(name, PacketText.of(packet, version), ANSWER_SECONDS));
         cut();
         return null;
       }
-      if (answer == END) {
+      if (response == END) {
         answers.add(END);
         return null;
       }
-      return answer;
+      return response;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return null;
@@ -168,9 +168,9 @@ public final class Endpoint {
   }
 
   /// @return null if the connection ended before it was accepted
-  public Packet.@Nullable Connack connect(Connecting how) {
-    Packet answer = ask(how.packet());
-    if (answer instanceof Packet.Connack connack) {
+  public Packet.@Nullable Connack connect(Connecting options) {
+    Packet response = ask(options.packet());
+    if (response instanceof Packet.Connack connack) {
       if (connack.reason() == ReasonCode.SUCCESS) {
         return connack;
       }
@@ -195,11 +195,11 @@ public final class Endpoint {
     send(new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE));
     try {
       for (int i = 0; i < 16; i++) {
-        Packet answer = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
-        if (answer == null) {
+        Packet response = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
+        if (response == null) {
           break;
         }
-        if (answer == END) {
+        if (response == END) {
           answers.add(END);
           close();
           return true;

@@ -117,10 +117,11 @@ class ExternalLogChaosTest {
           .untilAsserted(() -> assertThat(node.output()).contains("--add-config " + advice));
       List<AlterConfigOp> changes =
           Stream.of(advice.split(",", -1))
-              .map(one -> one.split("=", -1))
+              .map(setting -> setting.split("=", -1))
               .map(
-                  one ->
-                      new AlterConfigOp(new ConfigEntry(one[0], one[1]), AlterConfigOp.OpType.SET))
+                  parts ->
+                      new AlterConfigOp(
+                          new ConfigEntry(parts[0], parts[1]), AlterConfigOp.OpType.SET))
               .toList();
       admin
           .incrementalAlterConfigs(

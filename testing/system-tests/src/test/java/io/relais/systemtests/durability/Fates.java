@@ -65,17 +65,18 @@ final class Fates {
     return sent;
   }
 
-  /// @param least how often it must come
-  /// @param most how often it may come
+  /// @param minCount how often it must come
+  /// @param maxCount how often it may come
   /// @param notBeforeNanos on the wall
   /// @param due from now, in time of the broker
-  synchronized void expect(String key, int least, int most, long notBeforeNanos, Duration due) {
-    history.note("expect [%s] %d to %d times, due in %s".formatted(key, least, most, due));
+  synchronized void expect(
+      String key, int minCount, int maxCount, long notBeforeNanos, Duration due) {
+    history.note("expect [%s] %d to %d times, due in %s".formatted(key, minCount, maxCount, due));
     pending.add(
         new Fate(
             key,
-            least,
-            most,
+            minCount,
+            maxCount,
             notBeforeNanos - TimeUnit.MILLISECONDS.toNanos(10),
             upNanos() + due.plus(GRACE).toNanos()));
   }

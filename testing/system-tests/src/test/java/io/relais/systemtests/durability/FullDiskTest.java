@@ -74,10 +74,10 @@ class FullDiskTest {
 
   private static void run(String... command) throws Exception {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
     // Where even root may not mount, like in some containers, the message says so.
-    assumeTrue(process.exitValue() == 0, String.join(" ", command) + ": " + said);
+    assumeTrue(process.exitValue() == 0, String.join(" ", command) + ": " + output);
   }
 
   @Test
@@ -87,13 +87,13 @@ class FullDiskTest {
       keeper.subscribe("full/#", 2);
       keeper.cut();
     }
-    int kept = 0;
+    int stored = 0;
     ReasonCode reason = ReasonCode.SUCCESS;
     try (MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_5)) {
       publisher.timeout(TIMEOUT);
       publisher.connect("publisher");
       int refusedInARow = 0;
-      while (kept < MESSAGES_MAX && refusedInARow < REFUSED_WHEN_FULL) {
+      while (stored < MESSAGES_MAX && refusedInARow < REFUSED_WHEN_FULL) {
         reason = published(publisher, 1);
         if (reason.isError()) {
           // While files are merged there is less room for a moment.
@@ -101,15 +101,15 @@ class FullDiskTest {
           Awaitility.await().pollDelay(Duration.ofMillis(200)).until(() -> true);
         } else {
           refusedInARow = 0;
-          kept++;
+          stored++;
         }
       }
-      System.out.printf("full disk: %d messages of 64 KiB are kept, then %s%n", kept, reason);
+      System.out.printf("full disk: %d messages of 64 KiB are kept, then %s%n", stored, reason);
 
       assertThat(reason)
-          .as("of PUBACK after %d messages", kept)
+          .as("of PUBACK after %d messages", stored)
           .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
-      assertThat(kept).isGreaterThan(16);
+      assertThat(stored).isGreaterThan(16);
       assertThat(published(publisher, 2)).as("of PUBREC").isEqualTo(ReasonCode.QUOTA_EXCEEDED);
       // What needs no room goes on.
       publisher.expectSilence();
@@ -123,7 +123,7 @@ class FullDiskTest {
     try (MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5)) {
       keeper.timeout(TIMEOUT);
       assertThat(keeper.connect("keeper", Connecting::persistent).sessionPresent()).isTrue();
-      for (int i = 0; i < kept; i++) {
+      for (int i = 0; i < stored; i++) {
         assertThat(keeper.receive().payload()).hasSize(KIBIBYTES_64.length);
       }
       keeper.expectSilence();

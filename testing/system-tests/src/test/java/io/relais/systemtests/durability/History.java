@@ -28,33 +28,35 @@ public final class History {
     this(false);
   }
 
-  /// @param turnsAway whether the server may end any connection, as a cluster does whose nodes die
-  History(boolean turnsAway) {
-    this.turnsAway = turnsAway;
+  /// @param mayDisconnect whether the server may end any connection, as a cluster does whose nodes
+  ///   die
+  History(boolean mayDisconnect) {
+    this.turnsAway = mayDisconnect;
   }
 
   public synchronized void note(String line) {
     if (lines.size() == LINES_MAX) {
       lines.removeFirst();
     }
-    String kept = line.length() > LINE_MAX ? line.substring(0, LINE_MAX) + "..." : line;
+    String truncated = line.length() > LINE_MAX ? line.substring(0, LINE_MAX) + "..." : line;
     lines.addLast(
-        "%8.3f %s".formatted(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start) / 1e6, kept));
+        "%8.3f %s"
+            .formatted(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - start) / 1e6, truncated));
   }
 
-  public synchronized void violation(String what) {
-    note("VIOLATION " + what);
+  public synchronized void violation(String description) {
+    note("VIOLATION " + description);
     if (violations.size() < VIOLATIONS_MAX) {
-      violations.add(what);
+      violations.add(description);
     }
   }
 
   /// The server has turned a client away, or does not answer.
-  public synchronized void failure(String what) {
+  public synchronized void failure(String description) {
     if (turnsAway) {
-      note(what);
+      note(description);
     } else {
-      violation(what);
+      violation(description);
     }
   }
 

@@ -96,16 +96,17 @@ final class Leavers {
             expiry,
             new Endpoint(id, history, to, ProtocolVersion.MQTT_5, _ -> {}));
     present.add(leaver);
-    Connecting how = new Connecting(ProtocolVersion.MQTT_5, id).resuming().sessionExpiry(expiry);
+    Connecting options =
+        new Connecting(ProtocolVersion.MQTT_5, id).resuming().sessionExpiry(expiry);
     if (kind != Kind.LASTING) {
-      how.will(
+      options.will(
           "w/" + id,
           "will 1",
           2,
           false,
           Properties.builder().add(Property.WILL_DELAY_INTERVAL, (long) delay).build());
     }
-    leaver.accepted = leaver.endpoint.connect(how) != null;
+    leaver.accepted = leaver.endpoint.connect(options) != null;
     if (!leaver.accepted) {
       return false;
     }
@@ -131,15 +132,15 @@ final class Leavers {
     }
     leaver.gone = true;
     long endedNanos = leaver.endpoint.endedNanos();
-    int least = leaver.accepted ? 1 : 0;
+    int minCount = leaver.accepted ? 1 : 0;
     switch (leaver.kind) {
       case LOST -> {
         Duration delay = Duration.ofSeconds(leaver.delaySeconds);
-        fates.expect(leaver.will(), least, 1, endedNanos + delay.toNanos(), delay);
+        fates.expect(leaver.will(), minCount, 1, endedNanos + delay.toNanos(), delay);
       }
       case EXPIRING -> {
         Duration expiry = Duration.ofSeconds(leaver.expirySeconds);
-        fates.expect(leaver.will(), least, 1, endedNanos + expiry.toNanos(), expiry);
+        fates.expect(leaver.will(), minCount, 1, endedNanos + expiry.toNanos(), expiry);
         if (leaver.accepted) {
           expiring.add(leaver);
         }
@@ -163,8 +164,8 @@ final class Leavers {
         continue;
       }
       if (leaver.kind == Kind.RETURNING) {
-        long awayNanos = System.nanoTime() - leaver.endpoint.endedNanos();
-        if (awayNanos > TimeUnit.SECONDS.toNanos(leaver.delaySeconds)) {
+        long offlineNanos = System.nanoTime() - leaver.endpoint.endedNanos();
+        if (offlineNanos > TimeUnit.SECONDS.toNanos(leaver.delaySeconds)) {
           continue; // the restart took so long that the will may have come
         }
         expectSession(to, leaver, true);

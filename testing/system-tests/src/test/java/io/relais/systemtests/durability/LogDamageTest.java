@@ -101,10 +101,10 @@ class LogDamageTest {
         channel.truncate(cut);
       }
 
-      int there = messagesIn(copy, "cut at byte %,d (seed %d)".formatted(cut, seed));
+      int recovered = messagesIn(copy, "cut at byte %,d (seed %d)".formatted(cut, seed));
 
       long before = lengths.stream().filter(end -> end <= cut).count();
-      assertThat((long) there)
+      assertThat((long) recovered)
           .as("messages after a cut at byte %,d of %,d (seed %d)", cut, length, seed)
           .isBetween(before, (long) MESSAGES);
     }
@@ -122,9 +122,9 @@ class LogDamageTest {
       channel.write(ByteBuffer.allocate(4_096), before);
     }
 
-    int there = messagesIn(copy, "without the page at byte " + before);
+    int recovered = messagesIn(copy, "without the page at byte " + before);
 
-    assertThat(there).isEqualTo(MESSAGES - 1);
+    assertThat(recovered).isEqualTo(MESSAGES - 1);
   }
 
   @Test
@@ -135,10 +135,10 @@ class LogDamageTest {
     long at = lengths.get(MESSAGES / 2) - 20;
     try (FileChannel channel =
         FileChannel.open(changed, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      ByteBuffer one = ByteBuffer.allocate(1);
-      channel.read(one, at);
-      one.put(0, (byte) (one.get(0) ^ 0x10)).flip();
-      channel.write(one, at);
+      ByteBuffer oneByte = ByteBuffer.allocate(1);
+      channel.read(oneByte, at);
+      oneByte.put(0, (byte) (oneByte.get(0) ^ 0x10)).flip();
+      channel.write(oneByte, at);
     }
 
     RelaisProcess broker = RelaisProcess.launch(Map.of(), "store=disk", "data=" + copy);
@@ -172,14 +172,14 @@ class LogDamageTest {
   }
 
   /// How many of the messages are there, which must be the first ones, in order.
-  private static int messagesIn(Path data, String how) {
+  private static int messagesIn(Path data, String description) {
     try (var broker = EmbeddedRelais.start("store=disk", "data=" + data);
         MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5);
         MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_5)) {
       publisher.connect("publisher");
       publisher.publish("kept", "end", 1);
       assertThat(keeper.connect("keeper", Connecting::persistent).sessionPresent())
-          .as(how)
+          .as(description)
           .isTrue();
       for (int i = 0; i <= MESSAGES; i++) {
         Packet.Publish message = keeper.receive();
@@ -187,9 +187,9 @@ class LogDamageTest {
         if (text.equals("end")) {
           return i;
         }
-        assertThat(text).as(how).startsWith("message " + i);
+        assertThat(text).as(description).startsWith("message " + i);
       }
-      throw new AssertionError(how + ": more messages than were sent");
+      throw new AssertionError(description + ": more messages than were sent");
     }
   }
 }

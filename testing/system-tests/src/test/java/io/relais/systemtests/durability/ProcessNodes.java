@@ -71,10 +71,10 @@ final class ProcessNodes implements Nodes {
   @Override
   public int leader() {
     for (int node = 0; node < COUNT; node++) {
-      Matcher told = LEADS.matcher(processes.get(node).output());
+      Matcher matcher = LEADS.matcher(processes.get(node).output());
       String last = null;
-      while (told.find()) {
-        last = told.group(1);
+      while (matcher.find()) {
+        last = matcher.group(1);
       }
       if ("This node".equals(last)) {
         return node;
@@ -100,16 +100,17 @@ final class ProcessNodes implements Nodes {
   }
 
   @Override
-  public void start(Iterable<Integer> some) {
-    for (int node : some) {
+  public void start(Iterable<Integer> indexes) {
+    for (int node : indexes) {
       FaultyDisk disk = disks.get(node);
-      List<String> own = new ArrayList<>(settings);
-      own.addAll(
+      List<String> nodeSettings = new ArrayList<>(settings);
+      nodeSettings.addAll(
           List.of("node.id=" + name(node), "store=disk", "data=" + disk.watched().resolve("data")));
-      processes.set(node, RelaisProcess.launch(disk.environment(), own.toArray(String[]::new)));
+      processes.set(
+          node, RelaisProcess.launch(disk.environment(), nodeSettings.toArray(String[]::new)));
     }
     try {
-      some.forEach(node -> processes.get(node).process().awaitReady());
+      indexes.forEach(node -> processes.get(node).process().awaitReady());
     } catch (AssertionError e) {
       throw new AssertionError("The nodes do not start: " + output(), e);
     }

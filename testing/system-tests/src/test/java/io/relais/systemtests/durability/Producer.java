@@ -115,14 +115,14 @@ final class Producer {
   }
 
   /// @return null if the connection ended, or time
-  private synchronized @Nullable Endpoint awaitInFlight(int most, Duration within) {
+  private synchronized @Nullable Endpoint awaitInFlight(int maxInFlight, Duration within) {
     long end = System.nanoTime() + within.toNanos();
     while (true) {
       Endpoint now = endpoint;
       if (now == null || !now.isOpen()) {
         return null;
       }
-      if (inFlight.size() <= most) {
+      if (inFlight.size() <= maxInFlight) {
         return now;
       }
       long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());

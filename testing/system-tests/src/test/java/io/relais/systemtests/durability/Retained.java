@@ -89,17 +89,17 @@ final class Retained {
     }
     for (int i = 0; i < TOPICS; i++) {
       String topic = "r/" + i;
-      byte[] there = found.getOrDefault(topic, new byte[0]);
+      byte[] actual = found.getOrDefault(topic, new byte[0]);
       int from = book.lastAcknowledged(topic);
       int upTo = book.sent(topic);
-      boolean right = from == 0 && there.length == 0;
+      boolean right = from == 0 && actual.length == 0;
       for (int number = Math.max(from, 1); number <= upTo; number++) {
-        right |= Arrays.equals(there, payload(topic, number));
+        right |= Arrays.equals(actual, payload(topic, number));
       }
       if (!right) {
         history.violation(
             "retained: on %s is [%s], #%d was acknowledged last and #%d sent last"
-                .formatted(topic, Book.head(there), from, upTo));
+                .formatted(topic, Book.head(actual), from, upTo));
       }
     }
     return true;

@@ -45,7 +45,7 @@ final class Sharing {
   /// @return what is wrong then
   List<String> wrong(long untilNanos) {
     while (true) {
-      List<String> wrong = new ArrayList<>();
+      List<String> violations = new ArrayList<>();
       boolean isMissing = false;
       for (Map.Entry<String, Integer> sent : book.sent().entrySet()) {
         String topic = sent.getKey();
@@ -54,16 +54,16 @@ final class Sharing {
             int count = count(topic, i);
             if (count == 0) {
               isMissing = true;
-              wrong.add(book.told(topic, i) + " came to no member");
+              violations.add(book.told(topic, i) + " came to no member");
             } else if (count > 1 && topic.endsWith("q2")) {
-              wrong.add(book.told(topic, i) + " came " + count + " times");
+              violations.add(book.told(topic, i) + " came " + count + " times");
             }
           }
         }
       }
-      boolean stand = members.stream().allMatch(Consumer::stands);
-      if (!isMissing || !stand || System.nanoTime() > untilNanos) {
-        return wrong;
+      boolean allSubscribed = members.stream().allMatch(Consumer::stands);
+      if (!isMissing || !allSubscribed || System.nanoTime() > untilNanos) {
+        return violations;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
     }

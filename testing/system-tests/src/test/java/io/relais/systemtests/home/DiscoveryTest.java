@@ -44,14 +44,14 @@ class DiscoveryTest {
         + device
             .get("entities")
             .valueStream()
-            .filter(one -> one.hasNonNull("value") && !one.get("minor").asBoolean())
+            .filter(entity -> entity.hasNonNull("value") && !entity.get("minor").asBoolean())
             .map(
-                one ->
+                entity ->
                     ", "
-                        + one.get("name").asString()
+                        + entity.get("name").asString()
                         + " "
-                        + one.get("value").asString()
-                        + one.get("unit").asString(""))
+                        + entity.get("value").asString()
+                        + entity.get("unit").asString(""))
             .collect(Collectors.joining());
   }
 
@@ -61,7 +61,7 @@ class DiscoveryTest {
     lines
         .lines()
         .map(line -> line.split(" ", 2))
-        .forEach(one -> client.publishRetained(one[0], one[1], 1));
+        .forEach(parts -> client.publishRetained(parts[0], parts[1], 1));
     return client;
   }
 

@@ -79,8 +79,8 @@ class JinjaTest {
     List<String> lines =
         Stream.concat(
                 Files.readAllLines(written).stream()
-                    .takeWhile(one -> !one.startsWith("# Only"))
-                    .filter(one -> !one.startsWith("#")),
+                    .takeWhile(line -> !line.startsWith("# Only"))
+                    .filter(line -> !line.startsWith("#")),
                 Stream.generate(
                         () ->
                             "{{ "

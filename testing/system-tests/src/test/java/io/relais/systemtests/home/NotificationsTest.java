@@ -206,7 +206,7 @@ class NotificationsTest {
                 "{'tiles': [{'kind': 'value', 'title': 'T', 'measurement': 'freezer', 'field': 'value'}]}"))
         .is(204);
     nodes
-        .connect("n2", "probe", how -> how)
+        .connect("n2", "probe", options -> options)
         .publishRetained("homeassistant/sensor/f/config", json("{'stat_t': 'freezer'}"), 1)
         .publish("freezer", "-4", 1);
     hasTold(WARM);

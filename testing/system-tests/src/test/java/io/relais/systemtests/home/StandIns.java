@@ -121,8 +121,8 @@ public final class StandIns implements AutoCloseable {
               out.printf("354 go on\r\n");
               String body =
                   in.lines()
-                      .takeWhile(one -> !one.equals("."))
-                      .dropWhile(one -> !one.isEmpty())
+                      .takeWhile(dataLine -> !dataLine.equals("."))
+                      .dropWhile(dataLine -> !dataLine.isEmpty())
                       .collect(Collectors.joining());
               messages.add(
                   "email " + URLDecoder.decode(body.replace('=', '%'), UTF_8)); // quoted-printable

@@ -59,8 +59,9 @@ class SupervisorTest {
             .open(MQTT_5)
             .connect(
                 "c",
-                with ->
-                    with.username(login.findPath("username").asString())
+                options ->
+                    options
+                        .username(login.findPath("username").asString())
                         .password(login.findPath("password").asString()));
       }
     }

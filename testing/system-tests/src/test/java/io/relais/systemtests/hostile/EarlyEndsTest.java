@@ -72,11 +72,11 @@ class EarlyEndsTest {
 
     @Override
     public void authenticate(
-        Client client, @Nullable String username, byte @Nullable [] password, Reply answer) {
+        Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
       if (LATE.equals(username)) {
-        waiting.add(answer);
+        waiting.add(reply);
       } else {
-        answer.accept(WRONG.equals(username) ? Answer.ABSTAIN : new Answer.Accept("ann"));
+        reply.accept(WRONG.equals(username) ? Answer.ABSTAIN : new Answer.Accept("ann"));
       }
     }
   }
@@ -116,7 +116,7 @@ class EarlyEndsTest {
 
     awaitHeld(false);
     try (MqttSocket after = new MqttSocket("A", relais.link(), MQTT_5)) {
-      after.connect("after", how -> how.username("ann"));
+      after.connect("after", options -> options.username("ann"));
     }
   }
 
@@ -133,9 +133,9 @@ class EarlyEndsTest {
   }
 
   private void answerOne() {
-    Reply one = waiting.poll();
-    if (one != null) {
-      one.accept(new Answer.Accept("late"));
+    Reply reply = waiting.poll();
+    if (reply != null) {
+      reply.accept(new Answer.Accept("late"));
     }
   }
 

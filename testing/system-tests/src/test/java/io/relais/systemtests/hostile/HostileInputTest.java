@@ -127,15 +127,15 @@ class HostileInputTest {
   void healthyAndNoLarger(TestInfo test) throws Exception {
     try {
       int during = memory.mebibytes();
-      String told = pair.end();
-      for (AutoCloseable one : opened) {
-        one.close();
+      String summary = pair.end();
+      for (AutoCloseable resource : opened) {
+        resource.close();
       }
       int ended = memory.mebibytes();
       memory.awaitAtMost(before + HELD_MEBIBYTES_MAX);
       System.out.printf(
           "%s: %s; resident MiB before %d, during %d, at the end %d, collected %d%n",
-          test.getDisplayName(), told, before, during, ended, memory.mebibytes());
+          test.getDisplayName(), summary, before, during, ended, memory.mebibytes());
       assertThat(broker.process().isAlive()).isTrue();
     } finally {
       pair.close();
@@ -271,8 +271,8 @@ class HostileInputTest {
     // Byte by byte, for longer than the two seconds that a handshake may take.
     for (int i = 0; i < 25; i++) {
       for (int at = 0; at < slow.size(); at++) {
-        byte[] words = at % 3 == 0 ? connect : at % 3 == 1 ? upgrade : hello;
-        send(slow.get(at), new byte[] {words[i]});
+        byte[] handshake = at % 3 == 0 ? connect : at % 3 == 1 ? upgrade : hello;
+        send(slow.get(at), new byte[] {handshake[i]});
       }
       TimeUnit.MILLISECONDS.sleep(100);
     }
@@ -315,10 +315,10 @@ class HostileInputTest {
   void a_subscriber_that_never_reads_costs_the_others_nothing() throws Exception {
     for (int qos = 0; qos <= 1; qos++) {
       String topic = "unread/" + qos;
-      Socket deaf = connected("deaf" + qos, MQTT_5);
+      Socket nonReader = connected("deaf" + qos, MQTT_5);
       int granted = qos;
       send(
-          deaf,
+          nonReader,
           Wire.encode(
               new Packet.Subscribe(
                   1, Properties.NONE, List.of(MqttSocket.subscription(topic, granted))),
@@ -337,8 +337,8 @@ class HostileInputTest {
         publisher.sendPing();
         publisher.expect(Packet.Pingresp.class);
       }
-      deaf.setSoLinger(true, 0);
-      deaf.close();
+      nonReader.setSoLinger(true, 0);
+      nonReader.close();
     }
   }
 
@@ -347,17 +347,17 @@ class HostileInputTest {
     int many = 600;
     // By a Unix socket, of which the kernel buffers little.
     for (int i = 0; i < many; i++) {
-      SocketChannel deaf = SocketChannel.open(StandardProtocolFamily.UNIX);
-      opened.add(deaf);
-      deaf.connect(UnixDomainSocketAddress.of(unix()));
+      SocketChannel nonReader = SocketChannel.open(StandardProtocolFamily.UNIX);
+      opened.add(nonReader);
+      nonReader.connect(UnixDomainSocketAddress.of(unix()));
       Packet subscribe =
           new Packet.Subscribe(
               1, Properties.NONE, List.of(MqttSocket.subscription("deaf/" + i, 0)));
-      deaf.write(
+      nonReader.write(
           ByteBuffer.wrap(
               Wire.encode(new Connecting(MQTT_3_1_1, "deaf" + i).packet(), MQTT_3_1_1)));
-      deaf.write(ByteBuffer.wrap(Wire.encode(subscribe, MQTT_3_1_1)));
-      Channels.newInputStream(deaf).readNBytes(4 + 5); // CONNACK and SUBACK
+      nonReader.write(ByteBuffer.wrap(Wire.encode(subscribe, MQTT_3_1_1)));
+      Channels.newInputStream(nonReader).readNBytes(4 + 5); // CONNACK and SUBACK
     }
     byte[] large = new byte[1_000_000];
     try (MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_3_1_1)) {
@@ -435,7 +435,7 @@ class HostileInputTest {
     }
     for (int i = 0; i < 10; i++) {
       try (MqttSocket socket = new MqttSocket("A", broker.link(), MQTT_5)) {
-        socket.sendConnect("i".repeat(65_534) + i, how -> how);
+        socket.sendConnect("i".repeat(65_534) + i, options -> options);
         Packet.Connack connack = socket.expect(Packet.Connack.class);
         assertThat(connack.reason())
             .isIn(ReasonCode.SUCCESS, ReasonCode.CLIENT_IDENTIFIER_NOT_VALID);
@@ -447,13 +447,13 @@ class HostileInputTest {
     try (MqttSocket socket = new MqttSocket("A", broker.link(), version)) {
       socket.connect("longest");
       socket.sendSubscribe(1, topic, 1);
-      Packet answer = socket.expectPacket();
-      if (answer instanceof Packet.Suback(int _, Properties _, List<ReasonCode> reasons)
+      Packet response = socket.expectPacket();
+      if (response instanceof Packet.Suback(int _, Properties _, List<ReasonCode> reasons)
           && !reasons.getFirst().isError()) {
         socket.publish(topic, "arrives", 1);
         assertThat(MqttSocket.text(socket.receive())).isEqualTo("arrives");
       } else {
-        assertThat(answer).isInstanceOfAny(Packet.Suback.class, Packet.Disconnect.class);
+        assertThat(response).isInstanceOfAny(Packet.Suback.class, Packet.Disconnect.class);
       }
     }
   }
@@ -537,12 +537,12 @@ class HostileInputTest {
             () -> {
               try {
                 OutputStream out = socket.getOutputStream();
-                int each = 1_000;
+                int perBlock = 1_000;
                 Bytes block = new Bytes();
-                for (int i = 0; i < each; i++) {
+                for (int i = 0; i < perBlock; i++) {
                   block.raw(packet);
                 }
-                for (int sent = 0; sent < times; sent += each) {
+                for (int sent = 0; sent < times; sent += perBlock) {
                   out.write(block.toArray());
                 }
               } catch (IOException e) {

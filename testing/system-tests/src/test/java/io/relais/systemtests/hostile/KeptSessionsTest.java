@@ -47,18 +47,19 @@ class KeptSessionsTest {
   @Test
   void wills_of_connected_clients_count_and_one_without_room_is_refused_with_its_connect() {
     String will = "x".repeat(65_000);
-    UnaryOperator<Connecting> withWill = how -> how.will("gone", will, 1, false);
+    UnaryOperator<Connecting> withWill = options -> options.will("gone", will, 1, false);
     for (int i = 0; i < 17; i++) {
       clients.open(MQTT_5).connect(clients.id(), withWill);
     }
 
     assertThat(refusal(MQTT_5, withWill)).isEqualTo(QUOTA_EXCEEDED);
-    clients.open(MQTT_5).connect(clients.id(), how -> how.will("gone", "small", 1, false));
+    clients.open(MQTT_5).connect(clients.id(), options -> options.will("gone", "small", 1, false));
   }
 
-  private @Nullable ReasonCode refusal(ProtocolVersion version, UnaryOperator<Connecting> how) {
+  private @Nullable ReasonCode refusal(
+      ProtocolVersion version, UnaryOperator<Connecting> configure) {
     MqttSocket socket = clients.open(version);
-    socket.sendConnect(clients.id(), how);
+    socket.sendConnect(clients.id(), configure);
     return socket.expectRefused(QUOTA_EXCEEDED, SERVER_UNAVAILABLE);
   }
 }

@@ -29,16 +29,16 @@ class LongNamesTest {
     MqttSocket client = clients.open(MQTT_5);
     client.connect(clients.id());
     long refused = relais.count(Counter.STORE_REFUSED_SUBSCRIBES);
-    List<String> made = new ArrayList<>();
-    while (made.size() < 100 && subscribe(client, made.size() + LONG) == ReasonCode.SUCCESS) {
-      made.add(made.size() + LONG);
+    List<String> granted = new ArrayList<>();
+    while (granted.size() < 100 && subscribe(client, granted.size() + LONG) == ReasonCode.SUCCESS) {
+      granted.add(granted.size() + LONG);
     }
 
-    assertThat(made).hasSizeBetween(10, 50);
+    assertThat(granted).hasSizeBetween(10, 50);
     assertThat(relais.count(Counter.STORE_REFUSED_SUBSCRIBES)).isEqualTo(refused + 1);
-    assertThat(subscribe(client, made.getFirst())).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(subscribe(client, granted.getFirst())).isEqualTo(ReasonCode.SUCCESS);
     assertThat(subscribe(client, "short")).isEqualTo(ReasonCode.SUCCESS);
-    client.unsubscribe(made.getFirst());
+    client.unsubscribe(granted.getFirst());
     assertThat(subscribe(client, "other" + LONG.substring(10))).isEqualTo(ReasonCode.SUCCESS);
     assertThat(subscribe(client, "more" + LONG)).isEqualTo(QUOTA_EXCEEDED);
   }

@@ -139,8 +139,8 @@ class DatabaseWritesTest {
                 "data=" + data,
                 "limits.disk-reserve-bytes=1000000GiB",
                 "telemetry.rules.home.database=true");
-        Api ofFull = Api.ready(full)) {
-      assertThat(ofFull.post(WRITE, "m v=2").is(503).text("error"))
+        Api fullApi = Api.ready(full)) {
+      assertThat(fullApi.post(WRITE, "m v=2").is(503).text("error"))
           .contains("the history is paused");
     }
   }

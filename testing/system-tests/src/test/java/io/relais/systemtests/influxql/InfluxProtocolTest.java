@@ -75,10 +75,10 @@ class InfluxProtocolTest {
 
     for (List<String> header : headers) {
       for (String path : List.of(QUERY, EXPORT)) {
-        Api.Answer answer =
+        Api.Answer response =
             anonymous.send(
                 "GET", path, null, "Authorization", basic(key), header.get(0), header.get(1));
-        assertThat(challenges(answer)).doesNotContain("Basic");
+        assertThat(challenges(response)).doesNotContain("Basic");
       }
     }
     // The proxy of Grafana passes this header on.
@@ -117,7 +117,7 @@ class InfluxProtocolTest {
     return "Basic " + Base64.getEncoder().encodeToString(("anyone:" + password).getBytes(UTF_8));
   }
 
-  private static String challenges(Api.Answer answer) {
-    return answer.is(401).headers().allValues("WWW-Authenticate").toString();
+  private static String challenges(Api.Answer response) {
+    return response.is(401).headers().allValues("WWW-Authenticate").toString();
   }
 }

@@ -276,7 +276,10 @@ final class RandomQueries {
 
     private String innerAggregate() {
       Field field =
-          pick(measurement.fields().stream().filter(one -> one.kind() != Kind.STRING).toList());
+          pick(
+              measurement.fields().stream()
+                  .filter(candidate -> candidate.kind() != Kind.STRING)
+                  .toList());
       return call(pick("mean", "sum", "count", "max", "last"), reference(field));
     }
 
@@ -467,14 +470,16 @@ final class RandomQueries {
             "\"autogen\"./clim.*/",
             name("climate_outdoor") + ", " + name("climate"));
       }
-      String own = name(measurement.name());
+      String measurementName = name(measurement.name());
       return switch (random.nextInt(40)) {
-        case 0 -> pick(name("absent"), "/absent/", own + ", " + name("absent"));
+        case 0 -> pick(name("absent"), "/absent/", measurementName + ", " + name("absent"));
         case 1, 2 -> "/^" + measurement.name() + "$/";
-        case 3 -> name("relais") + "." + maybe(50, name("autogen")) + "." + own;
+        case 3 -> name("relais") + "." + maybe(50, name("autogen")) + "." + measurementName;
         case 4 ->
-            own + ", " + name(measurement.name().equals("climate") ? "climate_outdoor" : "climate");
-        default -> maybe(20, name("autogen") + ".") + own;
+            measurementName
+                + ", "
+                + name(measurement.name().equals("climate") ? "climate_outdoor" : "climate");
+        default -> maybe(20, name("autogen") + ".") + measurementName;
       };
     }
 

@@ -40,7 +40,9 @@ class ConsecutiveSubscribesTest {
     IntStream.rangeClosed(1, SUBSCRIPTIONS_MAX)
         .forEach(id -> publisher.publishRetained(prefix + id, "value", 1));
     MqttSocket client =
-        RELAIS.clients().connected(MQTT_5, how -> isPersistent ? how.persistent() : how);
+        RELAIS
+            .clients()
+            .connected(MQTT_5, options -> isPersistent ? options.persistent() : options);
 
     client.sendTogether(
         IntStream.rangeClosed(1, SUBSCRIPTIONS_MAX + 1)

@@ -50,7 +50,7 @@ final class Crowd {
   void endSomeSessions() {
     assertThat(sessions).as("sessions of the crowd that could make room").hasPositiveValue();
     for (int i = 0; i <= SESSIONS_FREED; i++) {
-      connect.apply("crowd" + sessions.getAndDecrement(), how -> how).disconnect();
+      connect.apply("crowd" + sessions.getAndDecrement(), options -> options).disconnect();
     }
   }
 
@@ -74,14 +74,16 @@ final class Crowd {
     byte[] packet = Wire.encode(MqttSocket.publishing("incomplete", payload, 1, 1), MQTT_5);
     byte[] start = Arrays.copyOf(packet, packet.length - 1);
     for (int i = 0; i < machine.heapBytes() / 24 / INCOMPLETE_PACKET_BYTES; i++) {
-      connect.apply("incomplete" + i, how -> how).send(start);
+      connect.apply("incomplete" + i, options -> options).send(start);
     }
   }
 
   /// Fills the budget for waiting messages with those of a subscriber that acknowledges nothing.
   void fillWaitingMessages() {
-    connect.apply("stuck", how -> how.property(Property.RECEIVE_MAXIMUM, 1)).subscribe("stuck", 1);
-    MqttSocket publisher = connect.apply("filler", how -> how);
+    connect
+        .apply("stuck", options -> options.property(Property.RECEIVE_MAXIMUM, 1))
+        .subscribe("stuck", 1);
+    MqttSocket publisher = connect.apply("filler", options -> options);
     for (int i = 0; i < machine.waitingBytesMax() / WAITING_PAYLOAD_BYTES * 95 / 100; i++) {
       publisher.publish("stuck", i + "x".repeat(WAITING_PAYLOAD_BYTES), 1);
     }

@@ -69,7 +69,8 @@ class LaggingFollowersTest {
     followers.remove(leader);
     Node lagging = followers.getFirst();
     connect(leader, "reader", Connecting::persistent).subscribe("image/#", 1).disconnect();
-    new Crowd(MACHINE, (clientId, how) -> connect(leader, clientId, how)).fillWaitingMessages();
+    new Crowd(MACHINE, (clientId, options) -> connect(leader, clientId, options))
+        .fillWaitingMessages();
 
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       signal("STOP", lagging);
@@ -90,7 +91,7 @@ class LaggingFollowersTest {
   }
 
   private void publish(Node node, String clientId, int count) {
-    MqttSocket publisher = connect(node, clientId, how -> how);
+    MqttSocket publisher = connect(node, clientId, options -> options);
     for (int i = 0; i < count; i++) {
       String topic = "image/%s/%d".formatted(clientId, i);
       publisher

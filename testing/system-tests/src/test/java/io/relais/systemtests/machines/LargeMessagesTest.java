@@ -63,8 +63,12 @@ class LargeMessagesTest {
     MqttSocket subscriber = connect("subscriber", Connecting::persistent).subscribe("t", 1);
 
     Packet.Disconnect refusal =
-        connect("first", how -> how).send(message("t", 90 * MIB)).expect(Packet.Disconnect.class);
-    connect("second", how -> how).send(message("t", 40 * MIB)).expectAck(PacketType.PUBACK, 1);
+        connect("first", options -> options)
+            .send(message("t", 90 * MIB))
+            .expect(Packet.Disconnect.class);
+    connect("second", options -> options)
+        .send(message("t", 40 * MIB))
+        .expectAck(PacketType.PUBACK, 1);
 
     assertThat(refusal.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
     assertThat(subscriber.receive().payload().length).isEqualTo(40 * MIB);
@@ -77,10 +81,12 @@ class LargeMessagesTest {
     MqttSocket subscriber = connect("subscriber", Connecting::persistent).subscribe("load/t", 1);
 
     Packet.Disconnect refusal =
-        connect("first", how -> how)
+        connect("first", options -> options)
             .send(message("load/t", 40 * MIB))
             .expect(Packet.Disconnect.class);
-    connect("second", how -> how).send(message("load/t", 30 * MIB)).expectAck(PacketType.PUBACK, 1);
+    connect("second", options -> options)
+        .send(message("load/t", 30 * MIB))
+        .expectAck(PacketType.PUBACK, 1);
 
     assertThat(refusal.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
     assertThat(subscriber.receive().payload().length).isEqualTo(30 * MIB);
@@ -88,7 +94,7 @@ class LargeMessagesTest {
 
   @Test
   void replays_of_huge_messages_share_their_memory_and_release_it() throws IOException {
-    MqttSocket publisher = connect("publisher", how -> how);
+    MqttSocket publisher = connect("publisher", options -> options);
     for (int mebibytes = 8; mebibytes <= 10; mebibytes++) {
       publisher.send(message("load/t", mebibytes * MIB)).expectAck(PacketType.PUBACK, 1);
     }
@@ -96,7 +102,7 @@ class LargeMessagesTest {
       connectStalling("stalled" + i).subscribe("$replay/0/load/t", 1);
     }
 
-    MqttSocket reader = connect("reader", how -> how).subscribe("$replay/0/load/t", 1);
+    MqttSocket reader = connect("reader", options -> options).subscribe("$replay/0/load/t", 1);
 
     for (int mebibytes = 8; mebibytes <= 10; mebibytes++) {
       assertThat(reader.receive().payload().length).isEqualTo(mebibytes * MIB);
@@ -108,11 +114,13 @@ class LargeMessagesTest {
 
   @Test
   void the_next_messages_of_many_busy_groups_wait_in_the_store() throws IOException {
-    MqttSocket publisher = connect("publisher", how -> how);
+    MqttSocket publisher = connect("publisher", options -> options);
     List<MqttSocket> members = new ArrayList<>();
     for (int i = 0; i < 70; i++) {
       members.add(
-          connect("member" + i, how -> how.persistent().property(Property.RECEIVE_MAXIMUM, 1))
+          connect(
+                  "member" + i,
+                  options -> options.persistent().property(Property.RECEIVE_MAXIMUM, 1))
               .subscribe("$share/g/t" + i, 1));
       publisher.publish("t" + i, "first", 1);
       publisher.send(message("t" + i, 4 * MIB)).expectAck(PacketType.PUBACK, 1);
@@ -126,7 +134,7 @@ class LargeMessagesTest {
 
   @Test
   void a_member_whose_socket_has_room_does_not_wait_for_slow_downloads() throws IOException {
-    MqttSocket publisher = connect("publisher", how -> how);
+    MqttSocket publisher = connect("publisher", options -> options);
     for (int i = 0; i < 3; i++) {
       connectStalling("stalled" + i).subscribe("download" + i, 1);
     }
@@ -134,7 +142,7 @@ class LargeMessagesTest {
     publisher.send(message("download1", 15 * MIB)).expectAck(PacketType.PUBACK, 1);
     publisher.send(message("download2", 18 * MIB)).expectAck(PacketType.PUBACK, 1);
     await().until(() -> nodes.sum("relais_held_bytes") > 47 * MIB);
-    MqttSocket member = connect("member", how -> how).subscribe("$queue/q/t", 1);
+    MqttSocket member = connect("member", options -> options).subscribe("$queue/q/t", 1);
 
     publisher.send(message("t", 100_000)).expectAck(PacketType.PUBACK, 1);
 
@@ -156,7 +164,8 @@ class LargeMessagesTest {
             return length > 1_000 && ended.join() ? -1 : super.read(into, offset, length);
           }
         };
-    return connect(clientId, new Link(stalling, link.out(), link.cut(), link.close()), how -> how);
+    return connect(
+        clientId, new Link(stalling, link.out(), link.cut(), link.close()), options -> options);
   }
 
   private MqttSocket connect(String clientId, UnaryOperator<Connecting> options)

@@ -110,9 +110,10 @@ class MachinesTest {
       return LongStream.of(first);
     }
     long endNanos = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
-    var wanted = Pattern.compile(System.getProperty("relais.machines.only", "")).asPredicate();
+    var scenarioFilter =
+        Pattern.compile(System.getProperty("relais.machines.only", "")).asPredicate();
     return LongStream.iterate(first, _ -> System.nanoTime() - endNanos < 0, seed -> seed + 1)
-        .filter(seed -> wanted.test(Scenario.ofSeed(seed).toString()));
+        .filter(seed -> scenarioFilter.test(Scenario.ofSeed(seed).toString()));
   }
 
   @ParameterizedTest(name = "seed {0}")

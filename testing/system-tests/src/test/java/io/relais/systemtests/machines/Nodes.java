@@ -68,7 +68,7 @@ final class Nodes implements AutoCloseable {
             }
           },
           clientId,
-          how -> options.apply(how.keepAlive(0)));
+          defaults -> options.apply(defaults.keepAlive(0)));
     }
 
     /// The sum of the series whose names begin like this.

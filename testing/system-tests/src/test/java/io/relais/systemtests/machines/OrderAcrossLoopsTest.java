@@ -94,7 +94,7 @@ class OrderAcrossLoopsTest {
     for (int loop = 0; loop < LOOPS; loop++) {
       String topic = "jobs/" + loop;
       MqttSocket member = relais.clients().open(MQTT_5).timeout(Duration.ofSeconds(30));
-      member.connect("member" + loop, how -> how.property(Property.RECEIVE_MAXIMUM, 1));
+      member.connect("member" + loop, options -> options.property(Property.RECEIVE_MAXIMUM, 1));
       member.subscribe("$queue/q/" + topic, 1);
       MqttSocket publisher = client();
 

@@ -75,7 +75,8 @@ final class Run implements AutoCloseable {
     this.payloads = new Payloads(workload.messages());
     this.nodes = new Nodes(scenario, folder);
     this.crowd =
-        new Crowd(scenario.machine(), (clientId, how) -> client(nodes.of(0), clientId, how));
+        new Crowd(
+            scenario.machine(), (clientId, options) -> client(nodes.of(0), clientId, options));
     this.subscribers =
         IntStream.range(0, workload.subscribers().count())
             .mapToObj(index -> new Subscriber(index, workload, payloads))
@@ -300,7 +301,7 @@ final class Run implements AutoCloseable {
   }
 
   private MqttSocket client(Node node, String clientId) {
-    return client(node, clientId, how -> how);
+    return client(node, clientId, options -> options);
   }
 
   private MqttSocket client(Node node, String clientId, UnaryOperator<Connecting> options) {
@@ -429,7 +430,7 @@ final class Run implements AutoCloseable {
         + ready.get();
   }
 
-  private void awaitProgress(String what, BooleanSupplier isDone) {
+  private void awaitProgress(String description, BooleanSupplier isDone) {
     long progress = -1;
     long progressNanos = 0;
     while (true) {
@@ -447,7 +448,7 @@ final class Run implements AutoCloseable {
         throw new AssertionError(
             "no progress while waiting for %s: %d published, %d of %d received, %d dropped, %d disconnected"
                 .formatted(
-                    what,
+                    description,
                     published.get(),
                     received(),
                     workload.deliveries(),

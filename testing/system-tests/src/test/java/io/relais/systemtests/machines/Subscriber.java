@@ -92,8 +92,8 @@ final class Subscriber {
     out = new BufferedOutputStream(link.out(), 1024);
     in = new DataInputStream(new Input(link.in()));
     Arrays.fill(lastByPublisher, -1);
-    var how = new Connecting(version, "subscriber" + index).keepAlive(0);
-    send((workload.subscribers().arePersistent() ? how.persistent() : how).packet());
+    var options = new Connecting(version, "subscriber" + index).keepAlive(0);
+    send((workload.subscribers().arePersistent() ? options.persistent() : options).packet());
     int first = in.readUnsignedByte();
     var connack = (Packet.Connack) Wire.decode(first, in.readNBytes(readVariable()), version);
     assertThat(connack.reason()).isIn(ReasonCode.SUCCESS, ReasonCode.SERVER_UNAVAILABLE);

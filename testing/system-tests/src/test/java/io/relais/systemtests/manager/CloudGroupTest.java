@@ -92,14 +92,14 @@ class CloudGroupTest {
   }
 
   private void serveOnlyTls(Hosts.Host host) {
-    String authority = Shell.find("devices must trust (.*)", shell.works("status"));
+    String caFile = Shell.find("devices must trust (.*)", shell.works("status"));
     assertThat(
             Commands.run(
                 "sh",
                 "-c",
                 "! mosquitto_pub -h $0 -p 8883 --cafile \"$1\" -t a -n 2>&1",
                 host.toString(),
-                authority))
+                caFile))
         .contains("not authorised");
     assertThat(host.run("ss -Hltn")).contains(":8084 ").doesNotContain(":1883 ", ":8083 ");
     for (String user : List.of("root", "nobody")) {
@@ -119,12 +119,12 @@ class CloudGroupTest {
         home.resolve("before"),
         "cd %s; echo held; timeout 300 sh -c 'until [ -e go ]; do sleep 0.1; done'"
             .formatted(home));
-    Path hollow = Packages.archiveWithVersion("0.0.1", "/nowhere");
-    try (ServerProcess first = shell.begin("install", "--yes", "--package", hollow)) {
+    Path dummyPackage = Packages.archiveWithVersion("0.0.1", "/nowhere");
+    try (ServerProcess first = shell.begin("install", "--yes", "--package", dummyPackage)) {
       Shell.awaitOutput(first, "held");
       ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
       first.awaitEnd(Shell.TIMEOUT);
-      try (ServerProcess second = shell.begin("install", "--yes", "--package", hollow)) {
+      try (ServerProcess second = shell.begin("install", "--yes", "--package", dummyPackage)) {
         Shell.awaitOutput(second, "An earlier Terraform run has not finished");
         Files.createFile(home.resolve("go"));
         second.awaitEnd(Shell.TIMEOUT);

@@ -48,9 +48,9 @@ class LocalGroupTest {
     assertThat(shell.works("install", "--dry-run"))
         .contains("lyon-1: start", "nothing was changed");
     aSecondManagerIsRefusedAndTheFirstIsInterrupted();
-    String said = shell.works("install");
-    assertThat(said).containsPattern("lyon-1 +running");
-    String password = Shell.find("password: (\\S+)", said);
+    String output = shell.works("install");
+    assertThat(output).containsPattern("lyon-1 +running");
+    String password = Shell.find("password: (\\S+)", output);
     publishAndChangeThePassword(password);
     wrongSettingsLeaveItRunning();
     assertThat(shell.works("stop", "lyon-1")).containsPattern("lyon-1 +stopped");

@@ -75,7 +75,7 @@ final class Shell implements AutoCloseable {
 
   /// @return what it has printed
   String ends(int code, String command, Object... arguments) {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       if (program == null || !program.has(environment)) {
         close();
@@ -84,7 +84,7 @@ final class Shell implements AutoCloseable {
       WarmProgram.Ended ended = program.run(words(command, arguments), TIMEOUT);
       System.out.printf(
           "%s took %d ms:%n%s%n",
-          command, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun), ended.output());
+          command, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos), ended.output());
       assertThat(ended.code()).as("%s", ended.output()).isEqualTo(code);
       return ended.output();
     } catch (IOException e) {

@@ -123,7 +123,8 @@ class SshGroupTest {
   private static MqttSocket connectSleeper(Hosts.Host host) {
     MqttSocket client = Shell.open(host + ":1883");
     client.connect(
-        "sleeper", how -> how.persistent().username(Traffic.USER).password(Traffic.PASSWORD));
+        "sleeper",
+        options -> options.persistent().username(Traffic.USER).password(Traffic.PASSWORD));
     return client;
   }
 
@@ -157,14 +158,14 @@ class SshGroupTest {
         addKey
             + "; echo 'ann ALL=NOPASSWD: ALL' >/etc/sudoers.d/ann; rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh");
     shell.environment.put("RELAIS_SUDO_PASSWORD", "her password");
-    String said = installFails();
-    assertThat(said)
+    String output = installFails();
+    assertThat(output)
         .contains(
             "lyon-2: the host key of ann@" + b + " has changed",
             "lyon-3: ann@" + c + " cannot use sudo")
         .doesNotContain("lyon-1");
 
-    Commands.run("sh", "-c", Shell.find("(ssh-keygen .*)", said));
+    Commands.run("sh", "-c", Shell.find("(ssh-keygen .*)", output));
     c.run("usermod -aG sudo ann");
   }
 
@@ -313,13 +314,13 @@ class SshGroupTest {
     host.put(image, "/root/mosquitto.tar");
     host.run("docker import /root/mosquitto.tar eclipse-mosquitto:2");
 
-    String said = shell.works("install");
-    assertThat(said)
+    String output = shell.works("install");
+    assertThat(output)
         .containsPattern("lyon-1 +running +mosquitto-2")
         .doesNotContain("FAILED", "without a password");
     assertThat(host.run(LIMITS)).contains("nofile");
     String login =
-        " -h %s -u admin -P %s -t kept".formatted(host, Shell.find("password: (\\S+)", said));
+        " -h %s -u admin -P %s -t kept".formatted(host, Shell.find("password: (\\S+)", output));
     Commands.run(("mosquitto_pub -r -q 1 -m hello" + login).split(" "));
 
     shell.edit(text -> text + "settings: {allow_anonymous: perhaps}\n");

@@ -46,7 +46,7 @@ final class Traffic implements AutoCloseable {
   private MqttSocket connect(int node, String id) {
     MqttSocket client = Shell.open(addresses.get(node % addresses.size()));
     try {
-      client.connect(id, how -> how.persistent().username(USER).password(PASSWORD));
+      client.connect(id, options -> options.persistent().username(USER).password(PASSWORD));
     } catch (AssertionError refused) {
       client.close();
       throw refused;

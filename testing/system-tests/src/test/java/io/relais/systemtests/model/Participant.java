@@ -78,15 +78,15 @@ final class Participant implements AutoCloseable {
 
   /// Connects, also while connected: then it takes over from itself.
   ///
-  /// @param wanted the session outlives the connection; in 3.x a clean one does not
+  /// @param persistent the session outlives the connection; in 3.x a clean one does not
   /// @return a message that it has to send again, if any, by [#resend()]
-  @Nullable Message connect(boolean clean, boolean wanted) {
-    boolean lasting = wanted && (version.isV5() || !clean);
+  @Nullable Message connect(boolean clean, boolean persistent) {
+    boolean lasting = persistent && (version.isV5() || !clean);
     boolean present = !clean && session != null && this.lasting;
     MqttSocket former = socket;
     MqttSocket next = new MqttSocket(id, broker.link(), version);
     socket = next;
-    Packet.Connack connack = next.connect(id, how -> connecting(how, clean, lasting));
+    Packet.Connack connack = next.connect(id, options -> connecting(options, clean, lasting));
     if (former != null) {
       former.close();
       if (session != null) {
@@ -115,16 +115,16 @@ final class Participant implements AutoCloseable {
     unsure = null;
   }
 
-  private Connecting connecting(Connecting how, boolean clean, boolean lasting) {
+  private Connecting connecting(Connecting options, boolean clean, boolean lasting) {
     if (version.isV5()) {
-      how.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
+      options.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
       if (lasting) {
-        how.sessionExpiry(600);
+        options.sessionExpiry(600);
       }
-      return clean ? how : how.resuming();
+      return clean ? options : options.resuming();
     }
     // In 3.x one flag says both.
-    return lasting ? how.resuming() : how;
+    return lasting ? options.resuming() : options;
   }
 
   /// Ends the connection.
@@ -211,9 +211,9 @@ final class Participant implements AutoCloseable {
     }
   }
 
-  private void accepted(boolean fits, String what, int packetId) {
+  private void accepted(boolean fits, String packetType, int packetId) {
     if (!fits) {
-      throw new AssertionError("%s: expected %s %d".formatted(id, what, packetId));
+      throw new AssertionError("%s: expected %s %d".formatted(id, packetType, packetId));
     }
   }
 
@@ -246,17 +246,17 @@ final class Participant implements AutoCloseable {
   private void arrived(Packet.Publish publish) {
     String payload = new String(publish.payload(), UTF_8);
     int packetId = publish.packetId();
-    String wrong = "";
+    String problem = "";
     if (publish.qos() == 0) {
-      wrong = model().arrived(payload, publish.topic(), 0, false);
+      problem = model().arrived(payload, publish.topic(), 0, false);
     } else {
       if (open.put(packetId, payload) != null) {
-        wrong = "its packet id is in use on this connection";
+        problem = "its packet id is in use on this connection";
       } else if (version.isV5() && open.size() > receiveMaximum) {
-        wrong = "it goes beyond the Receive Maximum of " + receiveMaximum;
+        problem = "it goes beyond the Receive Maximum of " + receiveMaximum;
       } else if (publish.qos() == 1) {
         boolean again = publish.dup() && unacked.contains(payload);
-        wrong = model().arrived(payload, publish.topic(), 1, again);
+        problem = model().arrived(payload, publish.topic(), 1, again);
         unacked.add(payload);
         if (acks()) {
           required().sendPuback(packetId);
@@ -264,17 +264,17 @@ final class Participant implements AutoCloseable {
         }
       } else {
         if (unreleased.add(packetId)) {
-          wrong = model().arrived(payload, publish.topic(), 2, false);
+          problem = model().arrived(payload, publish.topic(), 2, false);
         } else if (!publish.dup()) {
-          wrong = "it is a repetition without DUP";
+          problem = "it is a repetition without DUP";
         }
         if (acks()) {
           required().sendPubrec(packetId);
         }
       }
     }
-    if (!wrong.isEmpty()) {
-      throw new AssertionError("%s got %s (\"%s\"): %s".formatted(id, publish, payload, wrong));
+    if (!problem.isEmpty()) {
+      throw new AssertionError("%s got %s (\"%s\"): %s".formatted(id, publish, payload, problem));
     }
   }
 

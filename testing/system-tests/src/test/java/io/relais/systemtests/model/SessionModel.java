@@ -57,10 +57,10 @@ final class SessionModel {
   /// @param adrift sent by others of late: the broker may only now come upon them
   void subscribing(String filter, int qos, List<Message> adrift) {
     subscriptions.put(filter, qos);
-    for (Expected one : expected.values()) {
-      if (matches(filter, one.message.topic)) {
+    for (Expected expectation : expected.values()) {
+      if (matches(filter, expectation.message.topic)) {
         // The new QoS may hold for what was on its way.
-        one.levels.add(Math.min(qos, one.message.qos));
+        expectation.levels.add(Math.min(qos, expectation.message.qos));
       }
     }
     for (Message message : adrift) {
@@ -76,10 +76,10 @@ final class SessionModel {
 
   void unsubscribed(String filter) {
     subscriptions.remove(filter);
-    for (Expected one : expected.values()) {
-      if (matches(filter, one.message.topic)) {
-        one.must = false;
-        one.steady = false;
+    for (Expected expectation : expected.values()) {
+      if (matches(filter, expectation.message.topic)) {
+        expectation.must = false;
+        expectation.steady = false;
       }
     }
   }
@@ -120,8 +120,8 @@ final class SessionModel {
 
   /// The connection ended while the session lives on.
   void disconnected() {
-    for (Expected one : expected.values()) {
-      one.must &= one.isKept();
+    for (Expected expectation : expected.values()) {
+      expectation.must &= expectation.isKept();
     }
   }
 
@@ -130,23 +130,23 @@ final class SessionModel {
   /// @param dup says so of itself, or came again on a later connection
   /// @return what is wrong with that, or empty
   String arrived(String payload, String topic, int qos, boolean dup) {
-    Expected one = expected.get(payload);
-    if (one == null) {
+    Expected expectation = expected.get(payload);
+    if (expectation == null) {
       return "nobody asked for it in this session";
     }
-    if (!one.message.topic.equals(topic)) {
-      return "it was published to " + one.message.topic;
+    if (!expectation.message.topic.equals(topic)) {
+      return "it was published to " + expectation.message.topic;
     }
-    if (!one.levels.contains(qos)) {
-      return "it should come at QoS " + one.levels;
+    if (!expectation.levels.contains(qos)) {
+      return "it should come at QoS " + expectation.levels;
     }
-    one.seen++;
-    if (one.seen > 1) {
-      return one.mayRepeat || (qos == 1 && dup) ? "" : "it came before";
+    expectation.seen++;
+    if (expectation.seen > 1) {
+      return expectation.mayRepeat || (qos == 1 && dup) ? "" : "it came before";
     }
-    String line = one.message.publisher + " " + topic + " " + qos;
-    Integer last = lastNumbers.put(line, one.message.number);
-    return last == null || last < one.message.number
+    String line = expectation.message.publisher + " " + topic + " " + qos;
+    Integer last = lastNumbers.put(line, expectation.message.number);
+    return last == null || last < expectation.message.number
         ? ""
         : "number %d of the same publisher, topic and QoS came before it".formatted(last);
   }
@@ -154,11 +154,12 @@ final class SessionModel {
   /// What must have arrived and has not.
   List<String> missing() {
     List<String> missing = new ArrayList<>();
-    for (Expected one : expected.values()) {
-      if (one.must && one.seen == 0) {
+    for (Expected expectation : expected.values()) {
+      if (expectation.must && expectation.seen == 0) {
         missing.add(
             "\"%s\" on %s at QoS %s"
-                .formatted(one.message.payload(), one.message.topic, one.levels));
+                .formatted(
+                    expectation.message.payload(), expectation.message.topic, expectation.levels));
       }
     }
     return missing;

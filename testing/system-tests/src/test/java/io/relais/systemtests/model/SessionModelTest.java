@@ -67,13 +67,13 @@ class SessionModelTest {
         }
         finish();
       } catch (AssertionError | ConditionTimeoutException e) {
-        StringBuilder told = new StringBuilder();
+        StringBuilder conversations = new StringBuilder();
         for (Participant participant : participants) {
-          told.append(participant.conversation()).append("\n\n");
+          conversations.append(participant.conversation()).append("\n\n");
         }
         throw new AssertionError(
             "%s%nreplay it with -Drelais.seed=%d; its steps:%n%s%nthe conversations:%n%s"
-                .formatted(e.getMessage(), seed, String.join("\n", steps), told),
+                .formatted(e.getMessage(), seed, String.join("\n", steps), conversations),
             e);
       } finally {
         participants.forEach(Participant::close);
@@ -82,8 +82,8 @@ class SessionModelTest {
 
     private void step() {
       int index = random.nextInt(participants.size());
-      Participant one = participants.get(index);
-      if (!one.isConnected()) {
+      Participant participant = participants.get(index);
+      if (!participant.isConnected()) {
         connect(index);
         return;
       }
@@ -93,29 +93,29 @@ class SessionModelTest {
       int choice = random.nextInt(20);
       if (choice < 9) {
         note(index, "publishes q" + qos + " to " + topic);
-        Message message = one.next(topic, qos);
+        Message message = participant.next(topic, qos);
         published(message, true);
-        one.publish(message);
+        participant.publish(message);
       } else if (choice < 12) {
         note(index, "subscribes to " + filter + " q" + qos);
-        one.subscribe(filter, qos, adrift);
+        participant.subscribe(filter, qos, adrift);
       } else if (choice < 13) {
         note(index, "unsubscribes from " + filter);
-        one.unsubscribe(filter);
+        participant.unsubscribe(filter);
       } else if (choice < 16) {
         note(index, "takes in what came");
-        one.pump();
+        participant.pump();
       } else if (choice < 17) {
         note(index, "publishes q1 or q2 to " + topic + " and is cut off");
-        Message message = one.next(topic, 1 + random.nextInt(2));
+        Message message = participant.next(topic, 1 + random.nextInt(2));
         published(message, false);
-        one.publishAndLose(message);
+        participant.publishAndLose(message);
       } else if (choice < 18) {
         connect(index);
       } else {
         boolean orderly = random.nextBoolean();
         note(index, orderly ? "disconnects" : "is cut off");
-        one.end(orderly);
+        participant.end(orderly);
       }
     }
 
@@ -126,9 +126,9 @@ class SessionModelTest {
     }
 
     private void connect(int index, boolean clean, boolean lasting) {
-      Participant one = participants.get(index);
+      Participant participant = participants.get(index);
       note(index, "connects" + (clean ? ", clean" : "") + (lasting ? ", lasting" : ""));
-      Message again = one.connect(clean, lasting);
+      Message again = participant.connect(clean, lasting);
       if (again != null) {
         note(index, "sends again " + again);
         for (Participant other : participants) {
@@ -137,7 +137,7 @@ class SessionModelTest {
             session.publishedAgain(again, other.isConnected());
           }
         }
-        one.resend();
+        participant.resend();
       }
     }
 
@@ -158,8 +158,8 @@ class SessionModelTest {
     /// shows that nothing else was on its way.
     private void finish() {
       for (int i = 0; i < participants.size(); i++) {
-        Participant one = participants.get(i);
-        one.ackAll();
+        Participant participant = participants.get(i);
+        participant.ackAll();
         connect(i, false, true);
       }
       settle();
@@ -174,9 +174,9 @@ class SessionModelTest {
         participants.get(i).publish(message);
       }
       settle();
-      for (Participant one : participants) {
-        one.end(true);
-        one.connect(true, false);
+      for (Participant participant : participants) {
+        participant.end(true);
+        participant.connect(true, false);
       }
     }
 
@@ -188,9 +188,9 @@ class SessionModelTest {
           .pollInSameThread()
           .untilAsserted(
               () -> {
-                for (Participant one : participants) {
-                  one.pump();
-                  SessionModel session = one.session();
+                for (Participant participant : participants) {
+                  participant.pump();
+                  SessionModel session = participant.session();
                   if (session != null && !session.missing().isEmpty()) {
                     throw new AssertionError("missing: " + session.missing());
                   }
@@ -198,8 +198,8 @@ class SessionModelTest {
               });
     }
 
-    private void note(int index, String what) {
-      steps.add(steps.size() + ". " + index + " " + what);
+    private void note(int index, String action) {
+      steps.add(steps.size() + ". " + index + " " + action);
     }
   }
 }

@@ -78,15 +78,15 @@ class ClientHabitsTest {
   @Tag("faults")
   void a_client_lives_as_long_as_it_reads() throws IOException {
     try (var relais = EmbeddedRelais.start()) {
-      MqttSocket mourner = relais.clients().connected(MQTT_5).subscribe("will", 0);
+      MqttSocket willWatcher = relais.clients().connected(MQTT_5).subscribe("will", 0);
       Socket slow = flooded(relais, 3);
 
       for (int i = 0; i < 60; i++) { // six seconds without a packet
         assertThat(slow.getInputStream().readNBytes(8 << 10)).hasSize(8 << 10);
-        mourner.expectNothingFor(Duration.ofMillis(100));
+        willWatcher.expectNothingFor(Duration.ofMillis(100));
       }
 
-      assertThat(mourner.timeout(Duration.ofSeconds(30)).receive().topic()).isEqualTo("will");
+      assertThat(willWatcher.timeout(Duration.ofSeconds(30)).receive().topic()).isEqualTo("will");
     }
   }
 
@@ -132,11 +132,11 @@ class ClientHabitsTest {
           .expectRefused(ReasonCode.MALFORMED_PACKET);
       clients
           .open(MQTT_5)
-          .sendConnect("a", how -> how.will("a\t", "", 0, false))
+          .sendConnect("a", options -> options.will("a\t", "", 0, false))
           .expectRefused(ReasonCode.TOPIC_NAME_INVALID);
       clients
           .open(MQTT_5)
-          .sendConnect("a", how -> how.will("a", "", 0, false, BROKEN))
+          .sendConnect("a", options -> options.will("a", "", 0, false, BROKEN))
           .expectRefused(ReasonCode.TOPIC_NAME_INVALID);
       assertThat(
               Api.ready(relais)
@@ -208,7 +208,7 @@ class ClientHabitsTest {
       Clients clients = relais.clients();
       MqttSocket local = clients.over(Link.tcp(relais.listener(2)), MQTT_5);
 
-      local.connect("a", how -> how.username("ann").password("unchecked"));
+      local.connect("a", options -> options.username("ann").password("unchecked"));
       local.publish("a", "1", 1);
 
       assertThat(
@@ -236,7 +236,7 @@ class ClientHabitsTest {
 
     for (NetworkInterface other :
         NetworkInterface.networkInterfaces()
-            .filter(one -> !one.getName().equals("lo"))
+            .filter(candidate -> !candidate.getName().equals("lo"))
             .limit(1)
             .toList()) {
       try (var relais = EmbeddedRelais.start("listeners.0.bind-interface=" + other.getName())) {
@@ -253,11 +253,11 @@ class ClientHabitsTest {
           .is(201);
       Clients clients = relais.clients();
 
-      clients.connected(MQTT_3_1_1, how -> how.username("")).expectSilence();
-      clients.connected(MQTT_5, how -> how.username("").password("")).expectSilence();
+      clients.connected(MQTT_3_1_1, options -> options.username("")).expectSilence();
+      clients.connected(MQTT_5, options -> options.username("").password("")).expectSilence();
       clients
           .open(MQTT_5)
-          .sendConnect("a", how -> how.username("").password("guess"))
+          .sendConnect("a", options -> options.username("").password("guess"))
           .expectRefused(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
   }
@@ -269,7 +269,7 @@ class ClientHabitsTest {
       MqttSocket camera = clients.open(MQTT_3_1_1);
       camera.connect("camera");
       MqttSocket display = clients.open(MQTT_5);
-      display.connect("display", how -> how.property(Property.MAXIMUM_PACKET_SIZE, 100L));
+      display.connect("display", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 100L));
       display.subscribe("picture", 0);
       camera.publish("picture", "x".repeat(200), 1);
 
@@ -332,28 +332,28 @@ class ClientHabitsTest {
             "bridges.up.url=mqtt://127.0.0.1:" + far.tcp().getPort(),
             "bridges.up.topics.0.filter=#",
             "bridges.up.state-topic=" + topic)) {
-      MqttSocket here =
+      MqttSocket local =
           near.clients().connected(MQTT_5).timeout(Duration.ofSeconds(30)).subscribe(topic, 0);
-      MqttSocket there =
+      MqttSocket remote =
           far.clients()
               .connected(MQTT_5)
               .timeout(Duration.ofSeconds(30))
               .subscribe("$SYS/broker/connection/#", 0);
 
-      awaitState(here, "1");
-      awaitState(there, "1");
+      awaitState(local, "1");
+      awaitState(remote, "1");
       far.close();
 
-      awaitState(here, "0");
+      awaitState(local, "0");
     } finally {
       far.close();
     }
   }
 
-  private static void awaitState(MqttSocket subscriber, String wanted) {
+  private static void awaitState(MqttSocket subscriber, String expected) {
     String state;
     do {
       state = MqttSocket.text(subscriber.receive());
-    } while (!state.equals(wanted));
+    } while (!state.equals(expected));
   }
 }

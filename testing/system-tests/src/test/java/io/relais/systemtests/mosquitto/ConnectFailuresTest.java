@@ -104,17 +104,19 @@ class ConnectFailuresTest {
       node.awaitReady();
       try (Api api =
           Api.ready(new InetSocketAddress(InetAddress.getLoopbackAddress(), (int) ports[3]))) {
-        for (Case one : CASES) {
-          files.run("tcp=%d ws=%d tls=%d; ".formatted(ports) + one.command + " </dev/null || true");
+        for (Case testCase : CASES) {
+          files.run(
+              "tcp=%d ws=%d tls=%d; ".formatted(ports) + testCase.command + " </dev/null || true");
 
-          await(one.command)
+          await(testCase.command)
               .pollDelay(Duration.ZERO)
               .untilAsserted(
                   () -> {
-                    assertThat(api.get("/api/v1/devices/" + one.device).body())
-                        .contains(one.cause, one.cure);
+                    assertThat(api.get("/api/v1/devices/" + testCase.device).body())
+                        .contains(testCase.cause, testCase.cure);
                     assertThat(node.output().lines())
-                        .anyMatch(line -> line.contains(one.cause) && line.contains(one.cure));
+                        .anyMatch(
+                            line -> line.contains(testCase.cause) && line.contains(testCase.cure));
                   });
         }
       }

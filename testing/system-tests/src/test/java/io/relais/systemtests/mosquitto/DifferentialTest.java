@@ -133,7 +133,7 @@ class DifferentialTest {
 
   private void write(Case given) throws IOException {
     Map<String, String> values = new LinkedHashMap<>();
-    ports.forEach((door, port) -> values.put("{" + door + "}", port.toString()));
+    ports.forEach((listener, port) -> values.put("{" + listener + "}", port.toString()));
     values.put("{here}", folder.toString());
     values.put("{shared}", shared.toString());
     values.put("{CR}", "\r");
@@ -198,8 +198,8 @@ class DifferentialTest {
 
   private Set<String> probed(Case given) {
     try (var probes = new Probes(certificates)) {
-      for (String door : given.doors()) {
-        String[] words = door.split(" ", 2);
+      for (String listener : given.doors()) {
+        String[] words = listener.split(" ", 2);
         probes.knock(
             words[0],
             words[1],

@@ -40,11 +40,11 @@ final class Probes implements AutoCloseable {
   private static final List<String> WIDE = List.of("#", "plant/#", "owntracks/+/+", "$SYS/#");
   private static final Map<String, UnaryOperator<Connecting>> LOGINS =
       Map.of(
-          "anonymous", how -> how,
-          "ann", how -> how.username("ann").password("of ann"),
-          "bob", how -> how.username("bob").password("of bob"),
-          "carol", how -> how.username("carol").password("of carol"),
-          "impostor", how -> how.username("ann").password("a guess"));
+          "anonymous", options -> options,
+          "ann", options -> options.username("ann").password("of ann"),
+          "bob", options -> options.username("bob").password("of bob"),
+          "carol", options -> options.username("carol").password("of carol"),
+          "impostor", options -> options.username("ann").password("a guess"));
 
   private final OpenSslFiles certificates;
   private final Map<String, MqttSocket> clients = new LinkedHashMap<>();
@@ -59,53 +59,53 @@ final class Probes implements AutoCloseable {
   }
 
   /// @param kind `tcp`, `tls`, `ws`, `wss` or `unix`
-  void knock(String door, String kind, int port, Path socket) {
+  void knock(String listener, String kind, int port, Path socket) {
     var at = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
     switch (kind) {
       case "tcp" -> {
-        logIn(door + "-tcp", () -> Link.tcp(at));
+        logIn(listener + "-tcp", () -> Link.tcp(at));
         connect(
-            door + "-ipv6",
+            listener + "-ipv6",
             () -> Link.tcp(new InetSocketAddress(InetAddress.ofLiteral("::1"), port)),
-            how -> how);
+            options -> options);
         connect(
-            door + "-elsewhere",
+            listener + "-elsewhere",
             () -> Link.tcp(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), port)),
-            how -> how);
+            options -> options);
       }
       case "tls" -> {
-        connect(door + "-plain", () -> Link.tcp(at), how -> how);
-        logIn(door + "-tls", () -> Link.tls(at, certificates.client(null)));
+        connect(listener + "-plain", () -> Link.tcp(at), options -> options);
+        logIn(listener + "-tls", () -> Link.tls(at, certificates.client(null)));
         for (String name : List.of("ann", "twice", "nameless", "stranger", "revoked")) {
           connect(
-              door + "-certificate-" + name,
+              listener + "-certificate-" + name,
               () -> Link.tls(at, certificates.client(name)),
-              how -> how);
+              options -> options);
         }
       }
       case "ws" -> {
-        logIn(door + "-ws", () -> Link.tcp(at).webSocket("localhost", "/", List.of("mqtt")));
+        logIn(listener + "-ws", () -> Link.tcp(at).webSocket("localhost", "/", List.of("mqtt")));
         connect(
-            door + "-path",
+            listener + "-path",
             () -> Link.tcp(at).webSocket("localhost", "/mqtt/", List.of("mqtt")),
-            how -> how);
+            options -> options);
       }
       case "wss" ->
           logIn(
-              door + "-wss",
+              listener + "-wss",
               () ->
                   Link.tls(at, certificates.client(null))
                       .webSocket("localhost", "/ws", List.of("mqtt")));
-      case "unix" -> logIn(door + "-unix", () -> Link.unix(socket));
+      case "unix" -> logIn(listener + "-unix", () -> Link.unix(socket));
       default -> throw new IllegalArgumentException(kind);
     }
   }
 
   private void logIn(String prefix, Way way) {
-    LOGINS.forEach((login, how) -> connect(prefix + "-" + login, way, how));
+    LOGINS.forEach((login, options) -> connect(prefix + "-" + login, way, options));
   }
 
-  private void connect(String id, Way way, UnaryOperator<Connecting> how) {
+  private void connect(String id, Way way, UnaryOperator<Connecting> options) {
     MqttSocket client;
     try {
       client = new MqttSocket(id, way.open(), MQTT_5).timeout(Duration.ofSeconds(30));
@@ -113,7 +113,7 @@ final class Probes implements AutoCloseable {
       return; // the list will lack this client
     }
     try {
-      client.connect(id, how);
+      client.connect(id, options);
       clients.put(id, client);
       allowed.add(id + " connects");
     } catch (AssertionError refused) {
@@ -129,11 +129,11 @@ final class Probes implements AutoCloseable {
   }
 
   private void exchange(String by, List<String> filters) {
-    Packet.Subscription[] wanted =
+    Packet.Subscription[] subscriptions =
         filters.stream()
-            .map(one -> MqttSocket.subscription(one, 0))
+            .map(filter -> MqttSocket.subscription(filter, 0))
             .toArray(Packet.Subscription[]::new);
-    clients.values().forEach(client -> client.suback(Properties.NONE, wanted));
+    clients.values().forEach(client -> client.suback(Properties.NONE, subscriptions));
     clients.forEach(
         (id, client) -> {
           for (int i = 0; i < TOPICS.size(); i++) {

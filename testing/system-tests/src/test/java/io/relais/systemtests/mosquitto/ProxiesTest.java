@@ -121,7 +121,7 @@ class ProxiesTest {
   private ServerProcess nginx() throws IOException {
     String paths =
         Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-            .map(one -> one + "_temp_path temp;")
+            .map(prefix -> prefix + "_temp_path temp;")
             .collect(Collectors.joining());
     Files.writeString(
         home.resolve("nginx.conf"),
@@ -150,9 +150,9 @@ class ProxiesTest {
     return tls("8084", null).webSocket("localhost", "/mqtt", List.of("mqtt"));
   }
 
-  private static ReasonCode answer(Link link, UnaryOperator<Connecting> how) {
+  private static ReasonCode answer(Link link, UnaryOperator<Connecting> customizer) {
     try (var client = new MqttSocket("device", link, MQTT_5)) {
-      return client.sendConnect("device", how).expect(Packet.Connack.class).reason();
+      return client.sendConnect("device", customizer).expect(Packet.Connack.class).reason();
     }
   }
 
@@ -162,11 +162,12 @@ class ProxiesTest {
         var proxy = haproxy()) {
       await().until(() -> proxy.output().contains("mqtt-certificates/n1 is DOWN"));
 
-      assertThat(answer(tls("8883", null), how -> how)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
-      assertThat(answer(tls("8883", null), how -> how.username("bob")))
+      assertThat(answer(tls("8883", null), options -> options))
+          .isEqualTo(ReasonCode.NOT_AUTHORIZED);
+      assertThat(answer(tls("8883", null), options -> options.username("bob")))
           .isEqualTo(ReasonCode.SUCCESS);
       try (var ann = new MqttSocket("ann", tls("8884", "ann"), MQTT_5)) {
-        ann.connect("pump", how -> how.username("admin"));
+        ann.connect("pump", options -> options.username("admin"));
         assertThat(
                 requireNonNull(node.broker().administration().clients().get("pump").join())
                     .username())
@@ -183,9 +184,10 @@ class ProxiesTest {
     try (var _ = node(1);
         var _ = node(2);
         var _ = nginx()) {
-      assertThat(answer(tls("8883", null), how -> how.username("ann")))
+      assertThat(answer(tls("8883", null), options -> options.username("ann")))
           .isEqualTo(ReasonCode.SUCCESS);
-      assertThat(answer(webSocket(), how -> how.username("bob"))).isEqualTo(ReasonCode.SUCCESS);
+      assertThat(answer(webSocket(), options -> options.username("bob")))
+          .isEqualTo(ReasonCode.SUCCESS);
     }
   }
 
@@ -207,10 +209,16 @@ class ProxiesTest {
         var _ = nginx();
         var stranger = new MqttSocket("stranger", webSocket(), MQTT_5)) {
       assertThat(
-              answer(Link.tcp(direct).webSocket("localhost", "/mqtt", List.of("mqtt")), how -> how))
+              answer(
+                  Link.tcp(direct).webSocket("localhost", "/mqtt", List.of("mqtt")),
+                  options -> options))
           .isEqualTo(ReasonCode.SUCCESS);
 
-      assertThat(stranger.sendConnect("stranger", how -> how).expect(Packet.Connack.class).reason())
+      assertThat(
+              stranger
+                  .sendConnect("stranger", options -> options)
+                  .expect(Packet.Connack.class)
+                  .reason())
           .isEqualTo(expected);
       if (expected == ReasonCode.SUCCESS) {
         assertThat(

@@ -139,7 +139,7 @@ class TlsFilesTest {
   void all_suites_with_forward_secrecy_are_offered_unless_some_are_named() {
     String keys = "certificate=rsa.crt key=rsa.key";
     try (var all = EmbeddedRelais.start(listener(keys));
-        var some =
+        var restricted =
             EmbeddedRelais.start(listener(keys, "listeners.1.tls.ciphers=ECDHE-RSA-AES128-SHA"))) {
       for (String suite :
           List.of(
@@ -153,9 +153,9 @@ class TlsFilesTest {
 
       assertThat(handshake(all.listener(1).getPort(), "-tls1_2 -cipher AES128-GCM-SHA256"))
           .doesNotContain("ESTABLISHED");
-      assertThat(handshake(some.listener(1).getPort(), "-tls1_2"))
+      assertThat(handshake(restricted.listener(1).getPort(), "-tls1_2"))
           .contains("Ciphersuite: ECDHE-RSA-AES128-SHA\n");
-      assertThat(handshake(some.listener(1).getPort(), "-tls1_3")).contains("ESTABLISHED");
+      assertThat(handshake(restricted.listener(1).getPort(), "-tls1_3")).contains("ESTABLISHED");
     }
   }
 

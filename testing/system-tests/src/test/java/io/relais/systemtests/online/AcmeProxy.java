@@ -38,9 +38,11 @@ final class AcmeProxy implements AutoCloseable {
   private final SSLContext tls;
   private final int target;
 
-  AcmeProxy(Certificates own, int target) throws IOException {
+  AcmeProxy(Certificates certificates, int target) throws IOException {
     this.target = target;
-    tls = new ClientTls(own.authority(), own.certificate(), own.key()).context();
+    tls =
+        new ClientTls(certificates.authority(), certificates.certificate(), certificates.key())
+            .context();
     server = new FakeHttpServer(tls).on("/", this::answer);
   }
 

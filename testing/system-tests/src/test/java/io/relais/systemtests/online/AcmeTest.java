@@ -281,10 +281,11 @@ class AcmeTest {
         "acme.domains=example.com acme.bind=127.0.0.1:18083 | the same address as admin.bind",
         "admin.tls.acme=false | admin.tls.certificate is missing"
       })
-  void wrong_settings_are_explained(String set, String why) {
+  void wrong_settings_are_explained(String set, String expectedMessage) {
     var sources =
         new ConfigurationLoader.Sources(null, Map.of(), List.of(), List.of(set.split(" ", -1)));
 
-    assertThatThrownBy(() -> ConfigurationLoader.load(sources)).hasMessageContaining(why);
+    assertThatThrownBy(() -> ConfigurationLoader.load(sources))
+        .hasMessageContaining(expectedMessage);
   }
 }

@@ -43,7 +43,7 @@ class ChannelServersTest {
 
   @Test
   void they_get_title_priority_and_link_once_their_authority_is_trusted() throws IOException {
-    Certificates own = Certificates.make(folder);
+    Certificates certificates = Certificates.make(folder);
     String ntfy = address();
     String feed = address();
     String smtp = address();
@@ -51,16 +51,15 @@ class ChannelServersTest {
     serve(
         "ntfy",
         "serve --listen-http %s --listen-https %s --cert-file %s --key-file %s"
-            .formatted(feed, ntfy, own.certificate(), own.key()),
+            .formatted(feed, ntfy, certificates.certificate(), certificates.key()),
         "Listening on");
     serve(
         "mailpit",
         "--disable-version-check --smtp-disable-rdns --listen %s --smtp %s --smtp-tls-cert %s --smtp-tls-key %s --smtp-require-starttls --smtp-auth-accept-any"
-            .formatted(inbox, smtp, own.certificate(), own.key()),
+            .formatted(inbox, smtp, certificates.certificate(), certificates.key()),
         "accessible via");
     Api api = Api.ready(relais);
-    Path otherAuthority =
-        Certificates.make(Files.createDirectory(folder.resolve("other"))).authority();
+    Path otherCa = Certificates.make(Files.createDirectory(folder.resolve("other"))).authority();
     Map.of(
             "phone",
             "'type': 'ntfy', 'to': 'home', 'url': 'https://" + ntfy,
@@ -77,10 +76,11 @@ class ChannelServersTest {
               soon(
                   () ->
                       assertThat(
-                              api.post("/api/v1/channels/x/test", channel.formatted(otherAuthority))
+                              api.post("/api/v1/channels/x/test", channel.formatted(otherCa))
                                   .text("problem"))
                           .containsIgnoringCase("certif"));
-              api.put("/api/v1/channels/" + name, channel.formatted(own.authority())).is(204);
+              api.put("/api/v1/channels/" + name, channel.formatted(certificates.authority()))
+                  .is(204);
             });
     api.put(
             "/api/v1/rules/freezer",

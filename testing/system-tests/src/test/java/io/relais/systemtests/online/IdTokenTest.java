@@ -73,7 +73,7 @@ class IdTokenTest {
                     "administrators=admins",
                     "operators=ops,ann@example.com",
                     "viewers=staff")
-                .map(one -> "admin.oidc." + one),
+                .map(setting -> "admin.oidc." + setting),
             Stream.of(more))
         .toArray(String[]::new);
   }

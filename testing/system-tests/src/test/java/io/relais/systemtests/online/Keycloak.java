@@ -104,7 +104,7 @@ final class Keycloak implements AutoCloseable {
     assertThat(page.statusCode()).as("%s", page.headers()).isEqualTo(200);
     String cookies =
         page.headers().allValues("Set-Cookie").stream()
-            .map(one -> one.split(";", 2)[0])
+            .map(cookie -> cookie.split(";", 2)[0])
             .collect(Collectors.joining("; "));
     String action =
         page.body().replaceFirst("(?s).*? action=\"([^\"]+).*", "$1").replace("&amp;", "&");

@@ -237,9 +237,9 @@ class ArchiveTest {
             .toList();
 
     assertThat(components)
-        .noneMatch(one -> one.at("/licenses/0/license/name").asString().isEmpty());
+        .noneMatch(component -> component.at("/licenses/0/license/name").asString().isEmpty());
     try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
-      assertThat(components.stream().map(one -> one.get("purl").asString()))
+      assertThat(components.stream().map(component -> component.get("purl").asString()))
           .doesNotHaveDuplicates()
           .anyMatch(url -> url.startsWith("pkg:generic/openjdk@25"))
           .anyMatch(url -> url.startsWith("pkg:npm/preact@"))

@@ -32,7 +32,9 @@ class Arm64Test {
   @BeforeAll
   static void unpack() {
     sh("mkdir root; tar xf '%s'".formatted(Packages.built("--image --cpu=arm64")));
-    json("manifest.json").at("/0/Layers").forEach(one -> sh("tar -C root -xf " + one.asString()));
+    json("manifest.json")
+        .at("/0/Layers")
+        .forEach(layer -> sh("tar -C root -xf " + layer.asString()));
     sh("dpkg-deb --raw-extract '%s' deb".formatted(Packages.built("--deb --cpu=arm64")));
   }
 

@@ -17,26 +17,28 @@ class HostsTest {
     Path key;
     String name;
     try (Hosts hosts = Hosts.start(2)) {
-      Host one = hosts.host(0);
+      Host first = hosts.host(0);
       Host other = hosts.host(1);
       key = hosts.key();
-      name = "relais" + one.address().split("\\.", -1)[2];
+      name = "relais" + first.address().split("\\.", -1)[2];
       String hostKey = "cut -d' ' -f2 /etc/ssh/ssh_host_ed25519_key.pub";
-      assertThat(one.run(hostKey)).isNotEqualTo(other.run(hostKey));
-      assertThat(one.run("ip route show default")).isEmpty();
+      assertThat(first.run(hostKey)).isNotEqualTo(other.run(hostKey));
+      assertThat(first.run("ip route show default")).isEmpty();
       assertThat(ssh(key, other, "sudo hostname")).isEqualTo("host-1\n");
 
       other.cutOff();
-      assertThatThrownBy(() -> one.run("ssh-keyscan -T 1 " + other)).hasMessageContaining("code 1");
+      assertThatThrownBy(() -> first.run("ssh-keyscan -T 1 " + other))
+          .hasMessageContaining("code 1");
       other.reconnect();
-      assertThat(one.run("ip neighbor flush all; ssh-keyscan -T 60 " + other)).contains("ed25519");
+      assertThat(first.run("ip neighbor flush all; ssh-keyscan -T 60 " + other))
+          .contains("ed25519");
 
       other.put(Path.of("pom.xml"), "/srv/new/file");
       other.kill();
       assertThatThrownBy(() -> other.run("true")).hasMessageContaining("is not running");
       other.boot();
       assertThat(ssh(key, other, "cat /srv/new/file")).contains("<project");
-      assertThat(one.run("ls /srv")).isEqualTo("apt");
+      assertThat(first.run("ls /srv")).isEqualTo("apt");
     }
 
     assertThat(key.getParent()).doesNotExist();

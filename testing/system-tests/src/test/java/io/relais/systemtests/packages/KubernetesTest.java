@@ -192,7 +192,8 @@ class KubernetesTest {
             "/ServiceAccount relais/metadata/annotations/role",
             "broker")
         .forEach((path, value) -> assertThat(all.at(path).asString("")).as(path).isEqualTo(value));
-    assertThat(all).allMatch(one -> one.at("/metadata/labels/team").stringValue().equals("7"));
+    assertThat(all)
+        .allMatch(object -> object.at("/metadata/labels/team").stringValue().equals("7"));
     assertThat(all.findValues("selector").toString()).doesNotContain("team", "tier");
     JsonNode pod = pod(all);
     assertThat(pod.at("/metadata/labels").propertyNames()).contains("team", "tier");
@@ -252,7 +253,10 @@ class KubernetesTest {
         YAML.readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll()) {
       String kind = object.get("kind").asString();
       var type =
-          KINDS.stream().filter(one -> one.getSimpleName().equals(kind)).findAny().orElseThrow();
+          KINDS.stream()
+              .filter(candidate -> candidate.getSimpleName().equals(kind))
+              .findAny()
+              .orElseThrow();
       HasMetadata parsed = STRICT.readValue(object.toString(), type);
       assertThat(parsed.getApiVersion()).isEqualTo(HasMetadata.getApiVersion(type));
       all.set(kind + " " + parsed.getMetadata().getName(), object);

@@ -102,7 +102,7 @@ class MemoryTest {
   }
 
   private static MqttSocket device(Clients clients) {
-    return clients.connected(ProtocolVersion.MQTT_5, how -> how.id("device").persistent());
+    return clients.connected(ProtocolVersion.MQTT_5, options -> options.id("device").persistent());
   }
 
   private RelaisProcess start(String heap) {

@@ -144,7 +144,7 @@ class ExamplesTest {
           Api api = Api.ready(at.getLast())) {
         MqttSocket reader = clients.connected(MQTT_5).subscribe("#", 0);
 
-        clients.connected(MQTT_5, how -> how.id("ann")).publish("hello/Ann", "", 1);
+        clients.connected(MQTT_5, options -> options.id("ann")).publish("hello/Ann", "", 1);
 
         assertThat(reader.receive().properties().userProperties())
             .containsExactly(new Properties.UserProperty("sender", "ann"));
@@ -250,7 +250,8 @@ class ExamplesTest {
             new Clients(new BrokerUnderTest.Elsewhere(addresses(application).getFirst()));
         Api api = Api.ready(addresses(application).getLast())) {
       MqttSocket client =
-          clients.connected(MQTT_5, how -> how.id("probe").username("ann").password("example"));
+          clients.connected(
+              MQTT_5, options -> options.id("probe").username("ann").password("example"));
       assertThat(text(client.subscribe("news", 1).receive())).isEqualTo("Welcome");
       client.publish("sensors/a", "21", 1).disconnect();
 

@@ -47,7 +47,7 @@ class PluginsTest {
         .is(200)
         .get("items")
         .valueStream()
-        .filter(one -> one.path("name").asString().equals("odd"))
+        .filter(item -> item.path("name").asString().equals("odd"))
         .findFirst()
         .orElseThrow();
   }
@@ -87,7 +87,9 @@ class PluginsTest {
               plugin
                   .path("extensions")
                   .valueStream()
-                  .map(one -> one.path("kind").asString() + " " + one.path("configured")))
+                  .map(
+                      extension ->
+                          extension.path("kind").asString() + " " + extension.path("configured")))
           .containsExactly(
               "sink true",
               "source true",
@@ -95,7 +97,10 @@ class PluginsTest {
               "authorizer false",
               "interceptor false");
       assertThat(
-              plugin.at("/extensions/0/keys").valueStream().map(one -> one.path("key").asString()))
+              plugin
+                  .at("/extensions/0/keys")
+                  .valueStream()
+                  .map(setting -> setting.path("key").asString()))
           .containsExactly("path", "prefix", "pin", "batch-points", "batch-time");
     }
   }
@@ -107,13 +112,13 @@ class PluginsTest {
         Api api = Api.ready(relais)) {
       api.put("/api/v1/authorization/rules", json("[{'effect': 'allow', 'filter': '#'}]")).is(204);
       MqttSocket client =
-          relais.clients().connected(MQTT_5, how -> how.username("anne").password("enna"));
+          relais.clients().connected(MQTT_5, options -> options.username("anne").password("enna"));
 
       assertThat(
               relais
                   .clients()
                   .open(MQTT_5)
-                  .sendConnect("b", how -> how.username("anne").password("anne"))
+                  .sendConnect("b", options -> options.username("anne").password("anne"))
                   .expect(Packet.Connack.class)
                   .reason())
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
@@ -230,8 +235,8 @@ class PluginsTest {
   @Test
   void a_check_opens_it_and_it_finds_its_jdbc_driver_after_others_have_looked(@TempDir Path folder)
       throws Exception {
-    Path own = Files.createDirectory(folder.resolve("odd"));
-    Files.copy(PluginJar.odd("1.0").resolve("odd.jar"), own.resolve("odd.jar"));
+    Path pluginFolder = Files.createDirectory(folder.resolve("odd"));
+    Files.copy(PluginJar.odd("1.0").resolve("odd.jar"), pluginFolder.resolve("odd.jar"));
     String url = "jdbc:postgresql://127.0.0.1/a";
     Path driver =
         Path.of(
@@ -250,7 +255,7 @@ class PluginsTest {
     assertThatThrownBy(() -> FileCheck.of(ConfigurationLoader.load(sources)))
         .hasMessageContaining("authorization.fence cannot be opened: No suitable driver");
 
-    Files.copy(driver, own.resolve("driver.jar"));
+    Files.copy(driver, pluginFolder.resolve("driver.jar"));
 
     assertThat(FileCheck.of(ConfigurationLoader.load(sources))).isEmpty();
   }

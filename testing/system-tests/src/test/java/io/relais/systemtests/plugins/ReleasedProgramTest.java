@@ -51,7 +51,7 @@ class ReleasedProgramTest {
                   new InetSocketAddress(
                       InetAddress.getLoopbackAddress(), Integer.parseInt(ports[2])))) {
         MqttSocket ann =
-            clients.connected(MQTT_5, how -> how.username("ann")).publish("open", "x", 1);
+            clients.connected(MQTT_5, options -> options.username("ann")).publish("open", "x", 1);
 
         api.put(
                 "/api/v1/authorization/rules",

@@ -60,18 +60,18 @@ final class Deliveries {
   /// received when it was cut may be read after another member got it.
   synchronized void check(Iterable<Integer> published) {
     var lost = new TreeSet<Integer>();
-    List<String> doubled = new ArrayList<>();
+    List<String> duplicated = new ArrayList<>();
     for (int number : published) {
       List<Delivery> all = byNumber.getOrDefault(number, List.of());
       if (all.isEmpty()) {
         lost.add(number);
       }
-      if (all.stream().filter(one -> one.qos == 2 || one.by.isOpen()).count() > 1) {
-        doubled.add(number + " " + all);
+      if (all.stream().filter(delivery -> delivery.qos == 2 || delivery.by.isOpen()).count() > 1) {
+        duplicated.add(number + " " + all);
       }
     }
     assertThat(lost).as("lost").isEmpty();
-    assertThat(doubled).as("came again without a reason").isEmpty();
+    assertThat(duplicated).as("came again without a reason").isEmpty();
   }
 
   /// How many came more than once.

@@ -53,8 +53,8 @@ final class Member {
   Member connect(BrokerUnderTest broker) {
     Connection before = connection;
     Connection fresh = new Connection(broker);
-    var how = new Connecting(VERSION, id);
-    Packet answer = fresh.ask((persistent ? how.persistent() : how).packet());
+    var options = new Connecting(VERSION, id);
+    Packet answer = fresh.ask((persistent ? options.persistent() : options).packet());
     if (!(answer instanceof Packet.Connack connack) || connack.reason() != ReasonCode.SUCCESS) {
       throw new AssertionError(id + " is not let in: " + answer);
     }
@@ -70,8 +70,8 @@ final class Member {
   }
 
   Member subscribe(int qos) {
-    Packet.Subscription one = new Packet.Subscription(filter, qos, false, false, 0);
-    Packet answer = now().ask(new Packet.Subscribe(1, Properties.NONE, List.of(one)));
+    Packet.Subscription subscription = new Packet.Subscription(filter, qos, false, false, 0);
+    Packet answer = now().ask(new Packet.Subscribe(1, Properties.NONE, List.of(subscription)));
     if (!(answer instanceof Packet.Suback suback) || suback.reasons().getFirst().isError()) {
       throw new AssertionError(id + " is not subscribed: " + answer);
     }

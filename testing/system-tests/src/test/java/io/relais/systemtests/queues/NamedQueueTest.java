@@ -223,12 +223,12 @@ class NamedQueueTest {
           .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
       assertThat(api.get("/api/v1/queues").is(200).get("items").values())
           .map(
-              one ->
-                  one.get("name").asString()
+              item ->
+                  item.get("name").asString()
                       + " "
-                      + one.get("messages")
+                      + item.get("messages")
                       + " "
-                      + one.get("consumers"))
+                      + item.get("consumers"))
           .containsExactly("jobs 1 0", "own 1 1");
 
       api.delete("/api/v1/queues/jobs").is(409);

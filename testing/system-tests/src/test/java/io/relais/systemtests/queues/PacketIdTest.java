@@ -62,7 +62,7 @@ class PacketIdTest {
   void an_id_in_flight_is_not_given_to_another_message_after_the_oldest_were_dropped() {
     String id = clients.id();
     MqttSocket slow = clients.open(MQTT_5);
-    slow.connect(id, how -> how.persistent().property(Property.RECEIVE_MAXIMUM, 2));
+    slow.connect(id, options -> options.persistent().property(Property.RECEIVE_MAXIMUM, 2));
     slow.subscribe(topic, 1);
     publish(0, 2);
     Packet.Publish first = slow.expectPublish();
@@ -78,7 +78,7 @@ class PacketIdTest {
 
     slow.sendPuback(first.packetId()).disconnect();
     MqttSocket again = clients.open(MQTT_5);
-    again.connect(id, how -> how.persistent());
+    again.connect(id, options -> options.persistent());
     assertThat(again.expectPublish())
         .extracting(Packet.Publish::packetId, Packet.Publish::dup)
         .containsExactly(last.packetId(), true);
@@ -98,14 +98,14 @@ class PacketIdTest {
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe(topic, 2);
     String id = clients.id();
     MqttSocket publisher = clients.open(MQTT_5);
-    publisher.connect(id, how -> how.persistent());
+    publisher.connect(id, options -> options.persistent());
     publisher.send(publishing(topic, "first", 2, 7));
     publisher.expectAck(PacketType.PUBREC, 7); // and the client never sees it
     publisher.cut();
     mayPublish = false;
 
     MqttSocket again = clients.open(MQTT_5);
-    again.connect(id, how -> how.resuming().persistent());
+    again.connect(id, options -> options.resuming().persistent());
     again.send(
         new Packet.Publish(true, 2, false, topic, 7, Properties.NONE, "first".getBytes(UTF_8)));
     Packet.Pubrec answer = again.expect(Packet.Pubrec.class);

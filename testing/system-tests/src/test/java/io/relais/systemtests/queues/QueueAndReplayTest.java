@@ -77,16 +77,16 @@ class QueueAndReplayTest {
       Clients clients = node.clients();
       MqttSocket publisher = clients.connected(MQTT_5).publish("jobs/secret", "no", 1);
       publish(publisher, "jobs/a", 0, 500, 1);
-      MqttSocket one =
+      MqttSocket first =
           clients
               .connected(MQTT_5, c -> c.property(Property.RECEIVE_MAXIMUM, 5))
               .subscribe(JOBS, 1);
 
       // After each SUBSCRIBE, the queue is read again from the denied message on.
       for (int next = 0, subacks = 0; next < 500 || subacks < 500; ) {
-        if (one.expectPacket() instanceof Packet.Publish message) {
+        if (first.expectPacket() instanceof Packet.Publish message) {
           assertThat(MqttSocket.text(message)).isEqualTo(Integer.toString(next++));
-          one.sendSubscribe(next, JOBS, 1).sendPuback(message.packetId());
+          first.sendSubscribe(next, JOBS, 1).sendPuback(message.packetId());
         } else {
           subacks++;
         }
@@ -97,7 +97,7 @@ class QueueAndReplayTest {
           .connected(MQTT_5, c -> c.property(Property.MAXIMUM_PACKET_SIZE, 100L))
           .subscribe(JOBS, 1);
       publish(publisher, "jobs/" + "a".repeat(100), 0, 4, 1);
-      for (MqttSocket consumer : List.of(one, other, one, other)) {
+      for (MqttSocket consumer : List.of(first, other, first, other)) {
         consumer.receive();
       }
     }
@@ -110,7 +110,7 @@ class QueueAndReplayTest {
         Api api = Api.ready(node)) {
       MqttSocket client = node.clients().connected(MQTT_5, c -> c.id("new"));
 
-      for (Case one :
+      for (Case testCase :
           List.of(
               new Case(JOBS, 0, "QoS 1 or 2"),
               new Case("$queue/jobs/#", 1, "subscribe to " + JOBS),
@@ -118,17 +118,17 @@ class QueueAndReplayTest {
               new Case("$replay/10m/#", 0, "no stream"),
               new Case("$replay/soon/jobs/#", 0, "an age like 10m"))) {
         Packet.Suback suback =
-            client.suback(Properties.NONE, MqttSocket.subscription(one.filter, one.qos));
+            client.suback(Properties.NONE, MqttSocket.subscription(testCase.filter, testCase.qos));
         Api.Answer explained =
             api.post(
                 "/api/v1/explain/subscribe",
-                json("{'filter': '%s', 'qos': %d}".formatted(one.filter, one.qos)));
+                json("{'filter': '%s', 'qos': %d}".formatted(testCase.filter, testCase.qos)));
 
-        assertThat(suback.properties().string(Property.REASON_STRING)).contains(one.why);
+        assertThat(suback.properties().string(Property.REASON_STRING)).contains(testCase.why);
         assertThat(explained.text("outcome")).isEqualTo("denied");
-        assertThat(explained.get("steps").toString()).contains(one.why);
+        assertThat(explained.get("steps").toString()).contains(testCase.why);
         assertThat(api.get("/api/v1/devices/new").get("refusedMessage").toString())
-            .contains("subscription-refused", one.filter, one.why);
+            .contains("subscription-refused", testCase.filter, testCase.why);
       }
       assertThat(api.get("/api/v1/queues").get("items").size()).isOne();
     }
@@ -195,8 +195,8 @@ class QueueAndReplayTest {
     }
     assertThat(StoreFiles.check(copy).damages()).isEmpty();
 
-    for (Path one : List.of(data, copy)) {
-      try (var node = EmbeddedRelais.start("store=disk", "data=" + one, STREAM)) {
+    for (Path directory : List.of(data, copy)) {
+      try (var node = EmbeddedRelais.start("store=disk", "data=" + directory, STREAM)) {
         publish(node.clients().connected(MQTT_5), "jobs/a", 20, 21, 1);
         expect(reader(node.clients()), 10, 21);
         expect(node.clients().connected(MQTT_5).subscribe("$queue/jobs/jobs/#", 1), 0, 21);

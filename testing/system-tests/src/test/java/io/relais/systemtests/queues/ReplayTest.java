@@ -85,7 +85,9 @@ class ReplayTest {
     var labels = live.expectPublish().properties().userProperties();
     live.expectSilence(); // its window is full
 
-    assertThat(labels).map(one -> one.name()).containsExactly("relais-offset", "relais-time");
+    assertThat(labels)
+        .map(property -> property.name())
+        .containsExactly("relais-offset", "relais-time");
     for (var label : labels) {
       expect(
           clients.connected(MQTT_5).subscribe("$replay/" + label.value() + "/plant/on", 1),
@@ -144,7 +146,7 @@ class ReplayTest {
 
     lazy.expectNothingFor(Duration.ofMillis(600));
 
-    first.forEach(one -> lazy.sendPuback(one.packetId()));
+    first.forEach(message -> lazy.sendPuback(message.packetId()));
     for (int i = 0; i < 4; i++) {
       lazy.receive();
     }

@@ -49,12 +49,12 @@ class SharedQueueTest {
   }
 
   /// A member with room for so many.
-  private MqttSocket member(boolean persistent, int room, int qos) {
+  private MqttSocket member(boolean persistent, int receiveMaximum, int qos) {
     MqttSocket member = clients.open(MQTT_5);
     member.connect(
         clients.id(),
-        how -> {
-          Connecting with = how.property(Property.RECEIVE_MAXIMUM, room);
+        options -> {
+          Connecting with = options.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
           return persistent ? with.persistent() : with;
         });
     return member.subscribe(group, qos);
@@ -95,9 +95,9 @@ class SharedQueueTest {
 
     publish(0, 600, 2);
 
-    MqttSocket comes = member(false, 20, qos);
-    assertThat(receive(comes, 600)).isEqualTo(numbers(0, 600));
-    comes.expectSilence();
+    MqttSocket newcomer = member(false, 20, qos);
+    assertThat(receive(newcomer, 600)).isEqualTo(numbers(0, 600));
+    newcomer.expectSilence();
   }
 
   @Test
@@ -105,9 +105,9 @@ class SharedQueueTest {
     away();
     publish(0, 600, 1);
 
-    MqttSocket comes = member(true, 20, 0);
+    MqttSocket newcomer = member(true, 20, 0);
 
-    assertThat(receive(comes, 600)).isEqualTo(numbers(0, 600));
+    assertThat(receive(newcomer, 600)).isEqualTo(numbers(0, 600));
   }
 
   @Test
@@ -119,10 +119,10 @@ class SharedQueueTest {
       publisher.publish(topic, i + padding, 1);
     }
 
-    MqttSocket back = back(id);
+    MqttSocket reconnected = back(id);
 
     for (int i = 0; i < 700; i++) {
-      assertThat(text(back.receive()).strip()).isEqualTo("" + i);
+      assertThat(text(reconnected.receive()).strip()).isEqualTo("" + i);
     }
   }
 
@@ -137,13 +137,14 @@ class SharedQueueTest {
     }
 
     lazy.cut();
-    MqttSocket back = back(id);
+    MqttSocket reconnected = back(id);
 
-    List<String> got = receive(back, 20);
+    List<String> got = receive(reconnected, 20);
     assertThat(got).containsExactlyInAnyOrderElementsOf(numbers(0, 20));
-    assertThat(got.stream().filter(one -> Integer.parseInt(one) < 5)).isEqualTo(numbers(0, 5));
+    assertThat(got.stream().filter(payload -> Integer.parseInt(payload) < 5))
+        .isEqualTo(numbers(0, 5));
     publish(20, 21, 1);
-    assertThat(text(back.receive())).isEqualTo("20");
+    assertThat(text(reconnected.receive())).isEqualTo("20");
   }
 
   @Test
@@ -176,15 +177,16 @@ class SharedQueueTest {
     lazy.subscribe(group, 1);
     String other = away();
     publish(0, 5, 1);
-    List<String> had = new ArrayList<>(); // by way of the other one, if that had not quite left
+    List<String> unacknowledged =
+        new ArrayList<>(); // by way of the other one, if that had not quite left
     for (int i = 0; i < 5; i++) {
-      had.add(text(lazy.expectPublish()));
+      unacknowledged.add(text(lazy.expectPublish()));
     }
 
     clients.open(MQTT_5).connect(id);
 
-    assertThat(had).containsExactlyInAnyOrderElementsOf(numbers(0, 5));
-    assertThat(receive(back(other), 5)).isEqualTo(had);
+    assertThat(unacknowledged).containsExactlyInAnyOrderElementsOf(numbers(0, 5));
+    assertThat(receive(back(other), 5)).isEqualTo(unacknowledged);
   }
 
   @ParameterizedTest
@@ -232,9 +234,9 @@ class SharedQueueTest {
     publisher.sendPublish(topic, "5", 1, 77);
 
     assertThat(publisher.expect(Packet.Puback.class).reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
-    MqttSocket back = back(id);
-    assertThat(receive(back, 5)).isEqualTo(numbers(0, 5));
-    back.expectSilence();
+    MqttSocket reconnected = back(id);
+    assertThat(receive(reconnected, 5)).isEqualTo(numbers(0, 5));
+    reconnected.expectSilence();
   }
 
   @ParameterizedTest
@@ -245,10 +247,10 @@ class SharedQueueTest {
     clients.connected(MQTT_5).expectNothingFor(Duration.ofMillis(1_200));
     publish(300, 301, 2);
 
-    MqttSocket one = member(false, 10, qos);
+    MqttSocket consumer = member(false, 10, qos);
 
-    assertThat(text(one.receive())).isEqualTo("300");
-    one.expectSilence();
+    assertThat(text(consumer.receive())).isEqualTo("300");
+    consumer.expectSilence();
   }
 
   @ParameterizedTest
@@ -324,13 +326,13 @@ class SharedQueueTest {
 
     publish(3, 4, 2);
     assertThat(text(other.receive())).isEqualTo("3");
-    MqttSocket back = back(id);
+    MqttSocket reconnected = back(id);
     for (int i = 0; i < 3; i++) {
-      Packet.Publish again = back.receive();
+      Packet.Publish again = reconnected.receive();
       assertThat(text(again)).isEqualTo("" + i);
       assertThat(again.dup()).isTrue();
     }
-    back.expectSilence();
+    reconnected.expectSilence();
     other.expectSilence();
   }
 }

@@ -69,8 +69,8 @@ class SharedQueueUnderChangeTest {
 
       int changes = 0;
       for (; !publishing.isDone() || changes < 50; changes++) {
-        int which = random.nextInt(members.size());
-        change(members.get(which), which, random.nextInt(4), relais);
+        int memberIndex = random.nextInt(members.size());
+        change(members.get(memberIndex), memberIndex, random.nextInt(4), relais);
         deliveries.await(Math.min(count, deliveries.size() + random.nextInt(200)));
       }
       finish(publishing);
@@ -81,19 +81,19 @@ class SharedQueueUnderChangeTest {
     }
   }
 
-  private static void change(Member member, int which, int what, EmbeddedRelais relais) {
-    boolean keepsQos2 = which == 1;
-    switch (what) {
+  private static void change(Member member, int memberIndex, int action, EmbeddedRelais relais) {
+    boolean keepsQos2 = memberIndex == 1;
+    switch (action) {
       case 0 -> {
         member.cut();
         member.connect(relais);
-        if (which == 4) {
+        if (memberIndex == 4) {
           member.subscribe(1);
         }
       }
       case 1 -> {
         member.connect(relais);
-        if (which == 4) {
+        if (memberIndex == 4) {
           member.subscribe(1);
         }
       }
@@ -106,7 +106,7 @@ class SharedQueueUnderChangeTest {
           // What it has at QoS 2 ends with the session, so it stays.
           member.subscribe(1);
           member.subscribe(2);
-        } else if (which != 4) {
+        } else if (memberIndex != 4) {
           member.endSession();
           member.connect(relais).subscribe(1);
         }
@@ -129,16 +129,17 @@ class SharedQueueUnderChangeTest {
         Clients clients = new Clients(relais)) {
       String topic = clients.topic();
       String filter = "$share/g/" + topic;
-      var stays = new Member(clients.id(), false, filter, deliveries).connect(relais).subscribe(1);
-      var comes = new Member(clients.id(), true, filter, deliveries).connect(relais);
+      var permanentMember =
+          new Member(clients.id(), false, filter, deliveries).connect(relais).subscribe(1);
+      var togglingMember = new Member(clients.id(), true, filter, deliveries).connect(relais);
       MqttSocket publisher = clients.connected(MQTT_5);
       var publishing = new FutureTask<>(() -> publish(publisher, topic, 0, count, true), null);
       Thread.ofVirtual().start(publishing);
 
       int changes = 0;
       for (; !publishing.isDone(); changes++) {
-        comes.subscribe(1 + changes % 2);
-        comes.unsubscribe();
+        togglingMember.subscribe(1 + changes % 2);
+        togglingMember.unsubscribe();
       }
       finish(publishing);
       deliveries.await(count);
@@ -146,7 +147,7 @@ class SharedQueueUnderChangeTest {
       assertThat(changes).isPositive();
       deliveries.check(numbers(count));
       assertThat(deliveries.repeated()).isZero();
-      stays.endSession();
+      permanentMember.endSession();
     }
   }
 

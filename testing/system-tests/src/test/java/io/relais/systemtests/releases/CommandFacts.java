@@ -36,10 +36,10 @@ final class CommandFacts {
     CommandSpec spec = command.getCommandSpec();
     facts.add(subject);
     for (OptionSpec option : spec.options()) {
-      for (String one : option.names()) {
-        addArgument(subject + " option " + one, option);
+      for (String optionName : option.names()) {
+        addArgument(subject + " option " + optionName, option);
         if (option.negatable()) {
-          String negative = spec.negatableOptionTransformer().makeNegative(one, spec);
+          String negative = spec.negatableOptionTransformer().makeNegative(optionName, spec);
           addArgument(subject + " option " + negative, option);
         }
       }
@@ -56,8 +56,8 @@ final class CommandFacts {
       }
     }
     addWrongUsage(name, command);
-    for (var below : command.getSubcommands().entrySet()) { // aliases too
-      addCommand(name + " " + below.getKey(), below.getValue());
+    for (var subcommand : command.getSubcommands().entrySet()) { // aliases too
+      addCommand(name + " " + subcommand.getKey(), subcommand.getValue());
     }
   }
 
@@ -77,7 +77,7 @@ final class CommandFacts {
     }
     Iterable<String> values = argument.completionCandidates();
     if (values != null) {
-      values.forEach(one -> facts.add(subject + " value " + one.toLowerCase(Locale.ROOT)));
+      values.forEach(value -> facts.add(subject + " value " + value.toLowerCase(Locale.ROOT)));
     }
   }
 

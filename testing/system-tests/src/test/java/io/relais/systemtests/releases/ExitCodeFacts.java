@@ -102,7 +102,7 @@ final class ExitCodeFacts {
   }
 
   private static int interruptBench(Build build, ProbedNode node) throws IOException {
-    MqttSocket watcher = node.connect("bench-watcher", how -> how).subscribe("bench/#", 0);
+    MqttSocket watcher = node.connect("bench-watcher", options -> options).subscribe("bench/#", 0);
     String arguments = "bench p2p -t bench --clients 2 --rate 10 --duration 10m -h 127.0.0.1 -p ";
     try (ServerProcess bench = build.start(node.directory, Map.of(), arguments + node.port)) {
       watcher.receive();

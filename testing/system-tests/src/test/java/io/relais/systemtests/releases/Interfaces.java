@@ -29,9 +29,9 @@ record Interfaces(NavigableSet<String> facts) {
   static Interfaces of(Build build, Path directory) throws IOException {
     NavigableSet<String> facts = new TreeSet<>(KeyFacts.of(build));
     // Bound but not listening: connections are refused, and nobody else can take the port.
-    try (var nobody = new Socket()) {
-      nobody.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      int deadPort = nobody.getLocalPort();
+    try (var deadSocket = new Socket()) {
+      deadSocket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      int deadPort = deadSocket.getLocalPort();
       try (var node = ProbedNode.single(build, directory.resolve("single"), facts, deadPort);
           var member =
               facts.contains("key cluster")

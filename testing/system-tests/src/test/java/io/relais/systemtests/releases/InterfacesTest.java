@@ -46,12 +46,12 @@ class InterfacesTest {
       throws IOException {
     List<Path> releases = releases();
 
-    Interfaces today = Interfaces.of(Build.today(), directory);
+    Interfaces current = Interfaces.of(Build.today(), directory);
 
     List<String> broken = new ArrayList<>();
     for (Path release : releases) {
       offeredBy(release)
-          .brokenBy(today)
+          .brokenBy(current)
           .forEach(line -> broken.add("since " + release.getFileName() + ", " + line));
     }
     assertThat(releases).isNotEmpty();

@@ -126,15 +126,15 @@ record JavaApi(SortedMap<String, byte[]> classes) {
   /// Selects the visible classes among the roots, and those that `next` leads to from them.
   private JavaApi select(List<String> roots, Function<ClassModel, List<String>> next) {
     SortedMap<String, byte[]> selected = new TreeMap<>();
-    Deque<String> open = new ArrayDeque<>(roots);
-    while (!open.isEmpty()) {
-      String name = open.pop();
+    Deque<String> pending = new ArrayDeque<>(roots);
+    while (!pending.isEmpty()) {
+      String name = pending.pop();
       byte[] bytes = classes.get(name); // null: removed, or from a library
       if (bytes != null && !selected.containsKey(name)) {
         ClassModel type = ClassFile.of().parse(bytes);
         if (isVisible(type.flags())) {
           selected.put(name, bytes);
-          open.addAll(next.apply(type));
+          pending.addAll(next.apply(type));
         }
       }
     }

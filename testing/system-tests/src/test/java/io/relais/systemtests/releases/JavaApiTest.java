@@ -183,10 +183,12 @@ class JavaApiTest {
                     _ -> {})));
   }
 
-  private static void change(JavaApi api, String name, ClassTransform how) {
+  private static void change(JavaApi api, String name, ClassTransform transform) {
     ClassFile files = ClassFile.of();
     api.classes()
-        .put(name, files.transformClass(files.parse(requireNonNull(api.classes().get(name))), how));
+        .put(
+            name,
+            files.transformClass(files.parse(requireNonNull(api.classes().get(name))), transform));
   }
 
   @ParameterizedTest

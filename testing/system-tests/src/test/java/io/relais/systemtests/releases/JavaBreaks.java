@@ -62,10 +62,20 @@ final class JavaBreaks {
         add(name, type, breaks);
         add(name, type.getSuperclass(), breaks);
         type.getInterfaces()
-            .forEach(above -> add(name + " " + above.getFullyQualifiedName(), above, breaks));
+            .forEach(
+                superinterface ->
+                    add(
+                        name + " " + superinterface.getFullyQualifiedName(),
+                        superinterface,
+                        breaks));
         type.getFields().forEach(field -> add(name + " " + field.getName(), field, breaks));
-        for (JApiConstructor made : type.getConstructors()) {
-          add(name + " new", made, made.getOldConstructor(), made.getNewConstructor(), breaks);
+        for (JApiConstructor constructor : type.getConstructors()) {
+          add(
+              name + " new",
+              constructor,
+              constructor.getOldConstructor(),
+              constructor.getNewConstructor(),
+              breaks);
         }
         for (JApiMethod method : type.getMethods()) {
           add(

@@ -81,6 +81,9 @@ final class KeyFacts {
   }
 
   private static void addValues(String subject, String text, List<String> facts) {
-    QUOTED.matcher(text).results().forEach(one -> facts.add(subject + " value " + one.group(1)));
+    QUOTED
+        .matcher(text)
+        .results()
+        .forEach(match -> facts.add(subject + " value " + match.group(1)));
   }
 }

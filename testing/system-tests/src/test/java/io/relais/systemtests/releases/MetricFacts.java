@@ -79,7 +79,7 @@ final class MetricFacts {
     }
     JsonNode overview = api.get("/api/v1/metrics").content();
     for (String kind : List.of("counters", "gauges")) {
-      overview.path(kind).propertyNames().forEach(one -> facts.add("figure " + kind + "." + one));
+      overview.path(kind).propertyNames().forEach(name -> facts.add("figure " + kind + "." + name));
     }
     return facts;
   }

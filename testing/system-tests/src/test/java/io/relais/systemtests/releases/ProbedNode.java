@@ -110,14 +110,14 @@ final class ProbedNode implements AutoCloseable {
   private void configure(String moreListeners) throws IOException {
     String tenantListener =
         hasTenant() ? ", {name: tenant, bind: \"127.0.0.1:%d\"}".formatted(tenantPort) : "";
-    String own =
+    String baseConfig =
         """
         node: {id: probe}
         admin: {bind: "127.0.0.1:%d"}
         listeners: [{bind: "127.0.0.1:%d"}, {bind: "127.0.0.1:%d", allow-anonymous: false}%s]
         """
             .formatted(apiPort, port, guardedPort, tenantListener + moreListeners);
-    Files.writeString(directory.resolve("relais.yaml"), own + String.join("\n", sections));
+    Files.writeString(directory.resolve("relais.yaml"), baseConfig + String.join("\n", sections));
   }
 
   /// Waits until the node is ready.
@@ -129,20 +129,20 @@ final class ProbedNode implements AutoCloseable {
     return api;
   }
 
-  MqttSocket connect(String clientId, UnaryOperator<Connecting> how) throws IOException {
-    return connect(port, clientId, how);
+  MqttSocket connect(String clientId, UnaryOperator<Connecting> customizer) throws IOException {
+    return connect(port, clientId, customizer);
   }
 
   MqttSocket connectAsTenant(String clientId) throws IOException {
-    return connect(tenantPort, clientId, how -> how);
+    return connect(tenantPort, clientId, options -> options);
   }
 
-  private MqttSocket connect(int listenerPort, String clientId, UnaryOperator<Connecting> how)
-      throws IOException {
+  private MqttSocket connect(
+      int listenerPort, String clientId, UnaryOperator<Connecting> customizer) throws IOException {
     Link link = Link.tcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), listenerPort));
     MqttSocket client = new MqttSocket(clientId, link, ProtocolVersion.MQTT_5).timeout(TIMEOUT);
     clients.add(client);
-    client.connect(clientId, how);
+    client.connect(clientId, customizer);
     return client;
   }
 

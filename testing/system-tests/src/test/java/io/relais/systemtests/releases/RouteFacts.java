@@ -76,12 +76,12 @@ final class RouteFacts {
   }
 
   private void addCallers(String route, JsonNode operation) {
-    Matcher least = ROLE.matcher(operation.path("description").asString(""));
+    Matcher minimumRole = ROLE.matcher(operation.path("description").asString(""));
     if (operation.path("security").isEmpty()) {
       facts.add(route + " allows anybody");
     }
     ROLES
-        .subList(least.find() ? ROLES.indexOf(least.group(1)) : 0, ROLES.size())
+        .subList(minimumRole.find() ? ROLES.indexOf(minimumRole.group(1)) : 0, ROLES.size())
         .forEach(role -> facts.add(route + " allows " + role));
     for (JsonNode scope : operation.path("security").path(0).path("bearer")) {
       facts.add(route + " allows scope " + scope.asString());

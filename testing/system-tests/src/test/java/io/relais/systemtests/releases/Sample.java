@@ -52,7 +52,10 @@ record Sample(String release, Kind kind) {
 
   private static List<Sample> all(Kind kind) throws IOException {
     try (Stream<Path> releases = Files.list(RELEASES)) {
-      return releases.sorted().map(one -> new Sample(one.getFileName().toString(), kind)).toList();
+      return releases
+          .sorted()
+          .map(folder -> new Sample(folder.getFileName().toString(), kind))
+          .toList();
     }
   }
 

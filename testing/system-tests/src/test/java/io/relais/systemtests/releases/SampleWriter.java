@@ -156,13 +156,13 @@ class SampleWriter {
         .pollInterval(Duration.ofSeconds(2))
         .until(
             () -> {
-              cluster.connect(node, "first", how -> how).disconnect();
+              cluster.connect(node, "first", options -> options).disconnect();
               return checkpoints.list().length > 0;
             });
   }
 
   private Clients clients() {
-    cluster.connect("n1", "first", how -> how).disconnect();
+    cluster.connect("n1", "first", options -> options).disconnect();
     return cluster.clients("n1");
   }
 
@@ -293,8 +293,8 @@ class SampleWriter {
   }
 
   private void record(Sample sample, ObjectNode all, List<String> paths) throws IOException {
-    ObjectNode answers = all.putObject("paths");
-    paths.forEach(path -> answers.set(path, cluster.api("n1").whole("/api/v1" + path).content()));
+    ObjectNode responses = all.putObject("paths");
+    paths.forEach(path -> responses.set(path, cluster.api("n1").whole("/api/v1" + path).content()));
     Files.writeString(sample.answersFile(), all.toPrettyString() + "\n");
   }
 }

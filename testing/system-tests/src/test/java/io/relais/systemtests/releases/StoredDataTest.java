@@ -116,7 +116,7 @@ class StoredDataTest {
         .isEqualTo("operator");
 
     String last = sample.names()[sample.names().length - 1];
-    cluster.connect(last, "first", how -> how).disconnect();
+    cluster.connect(last, "first", options -> options).disconnect();
     try (var clients = cluster.clients(last)) {
       Transcript.resource(getClass(), "come-back.transcript").run(clients, MQTT_5);
       if (recorded.toString().contains("streams.log")) {
@@ -158,29 +158,29 @@ class StoredDataTest {
     }
   }
 
-  private static void answersAsRecorded(Api api, String path, JsonNode then) {
+  private static void answersAsRecorded(Api api, String path, JsonNode recorded) {
     await()
         .pollDelay(Duration.ZERO)
         .atMost(TIMEOUT)
-        .untilAsserted(() -> assertContains(api.whole("/api/v1" + path).content(), then, path));
+        .untilAsserted(() -> assertContains(api.whole("/api/v1" + path).content(), recorded, path));
   }
 
   /// Objects may have gained fields. The audit log gains entries, at its front.
-  private static void assertContains(JsonNode now, JsonNode then, String where) {
-    if (then.isObject()) {
-      for (Map.Entry<String, JsonNode> field : then.properties()) {
+  private static void assertContains(JsonNode now, JsonNode recorded, String where) {
+    if (recorded.isObject()) {
+      for (Map.Entry<String, JsonNode> field : recorded.properties()) {
         if (!PASSING.contains(field.getKey())) {
           assertContains(now.path(field.getKey()), field.getValue(), where + " " + field.getKey());
         }
       }
-    } else if (then.isArray()) {
-      int gained = where.equals("/audit items") ? Math.max(0, now.size() - then.size()) : 0;
-      assertThat(now.size() - gained).as("size of %s: %s", where, now).isEqualTo(then.size());
-      for (int i = 0; i < then.size(); i++) {
-        assertContains(now.get(gained + i), then.get(i), where + " " + i);
+    } else if (recorded.isArray()) {
+      int gained = where.equals("/audit items") ? Math.max(0, now.size() - recorded.size()) : 0;
+      assertThat(now.size() - gained).as("size of %s: %s", where, now).isEqualTo(recorded.size());
+      for (int i = 0; i < recorded.size(); i++) {
+        assertContains(now.get(gained + i), recorded.get(i), where + " " + i);
       }
     } else {
-      assertThat(now.toString()).as(where).isEqualTo(then.toString());
+      assertThat(now.toString()).as(where).isEqualTo(recorded.toString());
     }
   }
 }

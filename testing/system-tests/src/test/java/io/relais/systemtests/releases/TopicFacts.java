@@ -30,7 +30,7 @@ final class TopicFacts {
 
   private TopicFacts(ProbedNode node) throws IOException {
     this.node = node;
-    this.publisher = node.connect("publisher", how -> how);
+    this.publisher = node.connect("publisher", options -> options);
   }
 
   static Set<String> of(ProbedNode node) throws IOException {
@@ -104,12 +104,12 @@ final class TopicFacts {
 
   /// Causes each event once. `$SYS` comes by itself.
   private void probeReports() throws IOException {
-    MqttSocket watcher = node.connect("watcher", how -> how);
+    MqttSocket watcher = node.connect("watcher", options -> options);
     watcher.subscribe(Properties.NONE, subscription("$events/#", 0), subscription("$SYS/#", 0));
     MqttSocket visitor =
         node.connect(
             "visitor",
-            how -> how.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL_PACKET_BYTES));
+            options -> options.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL_PACKET_BYTES));
     visitor.subscribe("large", 0);
     publisher.publish("large", "x".repeat(2 * SMALL_PACKET_BYTES), 0);
     watch(watcher, "$events/message/dropped");

@@ -47,11 +47,11 @@ class AnswersTest {
     opened.forEach(Writing::close);
   }
 
-  private Writing sink(String kind, Function<String, Response> answers) {
+  private Writing sink(String kind, Function<String, Response> responder) {
     server.on(
         "/",
         request -> {
-          Response response = answers.apply(request.body());
+          Response response = responder.apply(request.body());
           if (response.equals(OK)) {
             accepted.add(request.body());
           }

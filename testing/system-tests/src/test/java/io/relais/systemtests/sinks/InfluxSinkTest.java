@@ -82,11 +82,11 @@ class InfluxSinkTest {
 
   @Test
   void hostile_names_and_values_stay_what_they_are() throws Exception {
-    List<String> texts = Writing.hostileTexts();
+    List<String> strings = Writing.hostileTexts();
     List<Point> values = new ArrayList<>();
     List<Point> fields = new ArrayList<>();
     List<Point> tags = new ArrayList<>();
-    for (String text : texts) {
+    for (String text : strings) {
       values.add(point(values.size(), text, Field.of("text", text)));
       fields.add(point(fields.size(), "a", Field.of(text, text), Field.of("n", 1)));
       tags.add(point(tags.size(), Map.of(text, text), Field.of("n", 1)));
@@ -97,12 +97,13 @@ class InfluxSinkTest {
     sink.write("in_tags", tags);
 
     assertThat(sink.reason).isEmpty();
-    assertThat(column("SELECT * FROM in_values", 1)).isEqualTo(texts);
-    assertThat(column("SELECT * FROM in_values", 2)).isEqualTo(texts);
+    assertThat(column("SELECT * FROM in_values", 1)).isEqualTo(strings);
+    assertThat(column("SELECT * FROM in_values", 2)).isEqualTo(strings);
     assertThat(column("SHOW FIELD KEYS FROM in_fields", 0))
-        .containsAll(texts)
-        .hasSize(texts.size() + 1);
-    assertThat(column("SHOW TAG KEYS FROM in_tags", 0)).containsExactlyInAnyOrderElementsOf(texts);
+        .containsAll(strings)
+        .hasSize(strings.size() + 1);
+    assertThat(column("SHOW TAG KEYS FROM in_tags", 0))
+        .containsExactlyInAnyOrderElementsOf(strings);
   }
 
   private static List<String> column(String query, int index) throws Exception {

@@ -136,13 +136,13 @@ class PostgresSinkTest {
 
   @Test
   void hostile_values_stay_what_they_are() throws Exception {
-    List<String> texts = Writing.hostileTexts();
+    List<String> strings = Writing.hostileTexts();
 
-    sink.write("texts", texts.stream().map(text -> point(0, text, Field.of("v", text))).toList());
+    sink.write("texts", strings.stream().map(text -> point(0, text, Field.of("v", text))).toList());
 
     assertThat(postgres.query("SELECT v FROM texts WHERE v = device"))
         .map(text -> text.replace("%00", "\0"))
-        .containsExactlyInAnyOrderElementsOf(texts);
+        .containsExactlyInAnyOrderElementsOf(strings);
   }
 
   @Test
@@ -216,8 +216,8 @@ class PostgresSinkTest {
         .contains("lets 'relais' create tables");
     assertThatThrownBy(destination("public", PostgresProcess.PASSWORD, "ca=" + other)::test)
         .hasMessageContaining("PKIX");
-    var withoutAuthority = (PostgresSinkSettings) destination("public", PostgresProcess.PASSWORD);
-    try (var elsewhere = new PostgresSink(withoutAuthority, true)) {
+    var withoutCa = (PostgresSinkSettings) destination("public", PostgresProcess.PASSWORD);
+    try (var elsewhere = new PostgresSink(withoutCa, true)) {
       assertThatThrownBy(elsewhere::check).hasMessageContaining("PKIX");
     }
   }

@@ -56,9 +56,9 @@ final class Writing implements AutoCloseable {
   void write(String measurement, List<Point> points) throws IOException, InterruptedException {
     sink.write(
         new StreamBatch(measurement, 1, 0, points.size(), 0, 0, points, List.of()),
-        (count, why) -> {
+        (count, rejectionReason) -> {
           rejected += count;
-          reason = why;
+          reason = rejectionReason;
         });
   }
 

@@ -61,10 +61,10 @@ public final class Asking {
                 api.get("/api/v1/rules")
                     .get("items")
                     .valueStream()
-                    .filter(one -> one.get("name").asString().equals(rule))
+                    .filter(item -> item.get("name").asString().equals(rule))
                     .findFirst()
                     .orElseThrow(),
-            one -> one.get("backlog").asLong() == 0);
+            state -> state.get("backlog").asLong() == 0);
   }
 
   static void publish(MqttSocket client, String topic, String base64, Properties properties) {
@@ -79,7 +79,7 @@ public final class Asking {
   static List<String> next(MqttSocket client, int count) {
     return Stream.generate(client::receive)
         .limit(count)
-        .map(one -> one.topic() + " " + MqttSocket.text(one).replace('"', '\''))
+        .map(message -> message.topic() + " " + MqttSocket.text(message).replace('"', '\''))
         .toList();
   }
 }

@@ -32,9 +32,9 @@ class DeviceHistoryTest {
     String components =
         Stream.of(values)
             .map(
-                one ->
+                valueName ->
                     "'%1$s': {'p': 'sensor', 'name': '%1$s', 'stat_t': '%2$s/%1$s/0/%1$s', 'val_tpl': '{{value_json.value}}'}"
-                        .formatted(one, base))
+                        .formatted(valueName, base))
             .collect(Collectors.joining(","));
     gateway.publish(
         "homeassistant/device/d" + device + "/config",

@@ -61,7 +61,7 @@ class HistoryApiTest {
         .publishRetained("plant/a/b", "", 1)
         .publish("plant/other", "0", 1)
         .publish("$delayed/1/plant/a/b", "40", 1);
-    relais.clients().connected(MQTT_5, how -> how.will("plant/a/b", "50", 0, false)).cut();
+    relais.clients().connected(MQTT_5, options -> options.will("plant/a/b", "50", 0, false)).cut();
 
     soon(
         () ->
@@ -84,7 +84,7 @@ class HistoryApiTest {
     soon(() -> assertThat(Instant.parse(get(query).get("upTo").asString())).isAfter(published));
 
     assertThat(get(query + "&tag=site:lyon&tag=site:oslo&tag=machine:m1").get("series"))
-        .extracting(one -> one.at("/points/0/1").asInt())
+        .extracting(series -> series.at("/points/0/1").asInt())
         .containsExactly(1, 3);
     assertThat(get(query).get("stepMillis").asInt()).isEqualTo(5_000);
     JsonNode page = get("history/series?measurement=plant&limit=2");

@@ -84,7 +84,7 @@ class HistoryFaultsTest {
 
     for (int round = 0; round < Integer.getInteger("relais.chaos.rounds", 5); round++) {
       nodes.startAlone("n", disk.environment(), RULE, data);
-      MqttSocket client = nodes.connect("n", "device", how -> how);
+      MqttSocket client = nodes.connect("n", "device", options -> options);
       publish(client);
       hasEachPointOnce("n");
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(1_500));
@@ -107,7 +107,7 @@ class HistoryFaultsTest {
     }
 
     nodes.startAlone("n", disk.environment(), RULE, data);
-    publish(nodes.connect("n", "device", how -> how));
+    publish(nodes.connect("n", "device", options -> options));
     hasEachPointOnce("n");
     System.out.println(acknowledged.cardinality() + " points were acknowledged");
   }
@@ -117,12 +117,12 @@ class HistoryFaultsTest {
     var disk = new FaultyDisk(Files.createDirectory(nodes.home().resolve("disk")));
     String data = "data=" + disk.watched().resolve("data");
     nodes.startAlone("n", disk.environment(), RULE, data);
-    publish(nodes.connect("n", "device", how -> how));
+    publish(nodes.connect("n", "device", options -> options));
     hasEachPointOnce("n");
     assertThat(nodes.node("n").process().terminate()).isZero(); // its checkpoint deletes the log
 
     nodes.startAlone("n", disk.environment(), RULE, data);
-    MqttSocket client = nodes.connect("n", "device", how -> how);
+    MqttSocket client = nodes.connect("n", "device", options -> options);
     Api api = nodes.api("n");
     // Each round syncs the history's previous offset. An export would also sync its folder.
     for (int round = 0; round < 3; round++) {
@@ -148,7 +148,7 @@ class HistoryFaultsTest {
     try {
       nodes.startAlone(
           "n", Map.of(), RULE, "data=" + disk.resolve("data"), "limits.disk-reserve-bytes=16MiB");
-      MqttSocket client = nodes.connect("n", "device", how -> how);
+      MqttSocket client = nodes.connect("n", "device", options -> options);
       Path filler = disk.resolve("filler");
 
       assertThat(run("fallocate", "-l", "170M", filler.toString())).isTrue();
@@ -192,13 +192,13 @@ class HistoryFaultsTest {
               .until(
                   () ->
                       nodes.status("n1", "role").entrySet().stream()
-                          .filter(one -> one.getValue().equals("leader"))
+                          .filter(entry -> entry.getValue().equals("leader"))
                           .findFirst(),
                   Optional::isPresent)
               .orElseThrow()
               .getKey();
       String other = leader.equals("n2") ? "n3" : "n2";
-      MqttSocket client = nodes.connect(other, "device", how -> how);
+      MqttSocket client = nodes.connect(other, "device", options -> options);
       publish(client);
       soon(() -> assertThat(service.values()).contains(WINDOW - 1));
       service.status = 503;
@@ -206,7 +206,7 @@ class HistoryFaultsTest {
 
       nodes.kill(leader);
       service.status = 204;
-      publish(nodes.connect(other, "second", how -> how));
+      publish(nodes.connect(other, "second", options -> options));
       soon(() -> assertThat(service.values()).containsAll(acknowledged.stream().boxed().toList()));
       nodes.launch(leader, names);
       nodes.awaitReady(leader);
@@ -240,7 +240,7 @@ class HistoryFaultsTest {
     nodes.kill("n");
 
     nodes.startAlone("n", Map.of(), cluster);
-    publish(nodes.connect("n", "device", how -> how));
+    publish(nodes.connect("n", "device", options -> options));
     nodes.kill("n");
     nodes.startAlone("n", Map.of(), whole);
 

@@ -61,7 +61,7 @@ class HomeHistoryTest {
         .content()
         .at("/series/0/points")
         .valueStream()
-        .map(one -> Instant.ofEpochMilli(one.get(0).asLong()) + " " + one.get(1).asString())
+        .map(point -> Instant.ofEpochMilli(point.get(0).asLong()) + " " + point.get(1).asString())
         .toList();
   }
 
@@ -214,7 +214,7 @@ class HomeHistoryTest {
     upload(
             "autumn&timeZone=Europe/Paris",
             Stream.of("01:30,1", "02:00,2", "02:30,3", "02:00,4", "02:30,5", "03:00,6")
-                .map(one -> "2026-10-25," + one + "\n")
+                .map(row -> "2026-10-25," + row + "\n")
                 .collect(Collectors.joining("", "Date,Hour,n\n", "")))
         .is(200);
 

@@ -76,7 +76,7 @@ class PayloadSamplesTest {
   static Stream<Named<JsonNode>> samples() throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/payloads.jsonl")).stream()
         .map(Json.MAPPER::readTree)
-        .map(one -> Named.of(one.get("name").asString(), one));
+        .map(sample -> Named.of(sample.get("name").asString(), sample));
   }
 
   @ParameterizedTest
@@ -84,7 +84,7 @@ class PayloadSamplesTest {
   void a_sample_is_stored_right_by_its_own_rule_and_by_the_proposed_one(JsonNode sample) {
     List<Map<String, String>> messages =
         Stream.concat(Stream.of(sample), sample.path("more").valueStream())
-            .map(one -> message(sample, one))
+            .map(entry -> message(sample, entry))
             .toList();
     JsonNode proposal =
         API.post(
@@ -92,27 +92,28 @@ class PayloadSamplesTest {
                 Json.MAPPER.writeValueAsString(Map.of("messages", messages)))
             .is(200)
             .get("rule");
-    String own = add(sample.get("rule"));
+    String ownRule = add(sample.get("rule"));
     String proposed = add(proposal);
 
-    messages.forEach(one -> publish(device, one.get("topic"), one.get("payload"), Properties.NONE));
+    messages.forEach(
+        message -> publish(device, message.get("topic"), message.get("payload"), Properties.NONE));
 
     String other = PROPOSED_ROWS.get(sample.get("name").asString());
     if (!sample.get("class").asString().equals("option") || other != null) {
-      check(own, sample, sample.get("rows"));
+      check(ownRule, sample, sample.get("rows"));
     }
 
     check(proposed, sample, other == null ? sample.get("rows") : Json.MAPPER.readTree(json(other)));
   }
 
-  private static Map<String, String> message(JsonNode sample, JsonNode one) {
+  private static Map<String, String> message(JsonNode sample, JsonNode entry) {
     String text =
-        Base64.getEncoder().encodeToString(one.path("payload").asString("").getBytes(UTF_8));
+        Base64.getEncoder().encodeToString(entry.path("payload").asString("").getBytes(UTF_8));
     return Map.of(
         "topic",
-        (one.has("topic") ? one : sample).get("topic").asString(),
+        (entry.has("topic") ? entry : sample).get("topic").asString(),
         "payload",
-        one.has("payload") ? text : one.get("payload_base64").asString(),
+        entry.has("payload") ? text : entry.get("payload_base64").asString(),
         "encoding",
         "base64");
   }
@@ -159,27 +160,27 @@ class PayloadSamplesTest {
         && expected
             .valueStream()
             .allMatch(
-                wanted ->
+                expectedRow ->
                     rows.stream()
                         .anyMatch(
                             row ->
-                                wanted
+                                expectedRow
                                     .propertyStream()
                                     .allMatch(
-                                        one ->
+                                        column ->
                                             isSame(
-                                                one.getKey(),
-                                                one.getValue(),
-                                                row.path(one.getKey())))));
+                                                column.getKey(),
+                                                column.getValue(),
+                                                row.path(column.getKey())))));
   }
 
-  private static boolean isSame(String column, JsonNode wanted, JsonNode found) {
+  private static boolean isSame(String column, JsonNode expected, JsonNode found) {
     if (column.equals("time")) {
-      return Instant.parse(wanted.asString())
+      return Instant.parse(expected.asString())
           .equals(Instant.parse(found.asString()).truncatedTo(ChronoUnit.MICROS));
     }
-    return wanted.isNumber() && found.isNumber()
-        ? wanted.decimalValue().compareTo(found.decimalValue()) == 0
-        : wanted.equals(found) || (wanted.isNull() && found.isMissingNode());
+    return expected.isNumber() && found.isNumber()
+        ? expected.decimalValue().compareTo(found.decimalValue()) == 0
+        : expected.equals(found) || (expected.isNull() && found.isMissingNode());
   }
 }

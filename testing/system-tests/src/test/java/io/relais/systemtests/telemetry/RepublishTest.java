@@ -45,7 +45,7 @@ class RepublishTest {
   }
 
   private void send(String topic, String... payloads) {
-    Stream.of(payloads).forEach(one -> device.publish(topic, json(one), 1));
+    Stream.of(payloads).forEach(payload -> device.publish(topic, json(payload), 1));
   }
 
   @Test
@@ -96,10 +96,10 @@ class RepublishTest {
     MqttSocket door = RELAIS.clients().open(MQTT_3_1_1);
     door.connect("door");
 
-    Stream.of("1", "1", "2", "2", "1").forEach(one -> door.publish("change/a", one, 1));
+    Stream.of("1", "1", "2", "2", "1").forEach(payload -> door.publish("change/a", payload, 1));
 
     assertThat(next(reader, 3))
-        .map(one -> one.replaceFirst("20\\d\\d-[^']+Z", "T"))
+        .map(message -> message.replaceFirst("20\\d\\d-[^']+Z", "T"))
         .containsExactlyElementsOf(
             Stream.of(1, 2, 1)
                 .map(
@@ -158,7 +158,7 @@ class RepublishTest {
 
     soon(() -> assertThat(settled(API, "ping").get("failures")).hasToString(json("{'loop':1}")));
     assertThat(List.of("ping", "pong", "self"))
-        .map(one -> settled(API, one).get("republished").asInt())
+        .map(name -> settled(API, name).get("republished").asInt())
         .containsOnly(1);
   }
 

@@ -56,29 +56,34 @@ class RuleFaultsTest {
         "edge",
         "{'filter': 'spBv1.0/g/NDATA/e', 'to': [], 'republish': {'topic': 'edge', 'split': true}}");
     nodes.connect("n1", "keeper", Connecting::persistent).subscribe("out", 1).disconnect();
-    publish(nodes.connect("n1", "edge", how -> how), "spBv1.0/g/NBIRTH/e", BIRTH, Properties.NONE);
+    publish(
+        nodes.connect("n1", "edge", options -> options),
+        "spBv1.0/g/NBIRTH/e",
+        BIRTH,
+        Properties.NONE);
 
     for (int round = 0; round < 3; round++) {
       String leader = leader();
       nodes
-          .connect(leader, "device", how -> how)
+          .connect(leader, "device", options -> options)
           .publishNumbers("in", round * ROUND, (round + 1) * ROUND);
       nodes.kill(leader);
       nodes.launch(leader, ALL);
       nodes.awaitReady(ALL);
     }
 
-    MqttSocket edge = nodes.connect("n2", "edge", how -> how).publish("in", "" + 3 * ROUND, 1);
+    MqttSocket edge =
+        nodes.connect("n2", "edge", options -> options).publish("in", "" + 3 * ROUND, 1);
     assertThat(next(nodes.connect("n3", "keeper", Connecting::persistent), 3 * ROUND + 1))
         .isEqualTo(IntStream.rangeClosed(0, 3 * ROUND).mapToObj(i -> "out " + i).toList());
-    MqttSocket host = nodes.connect("n3", "host", how -> how).subscribe("edge/#", 1);
+    MqttSocket host = nodes.connect("n3", "host", options -> options).subscribe("edge/#", 1);
     publish(edge, "spBv1.0/g/NDATA/e", DATA, Properties.NONE);
     assertThat(next(host, 1)).containsExactly("edge/level -12");
     Packet.Publish certificate =
         host.subscribe("$sparkplug/certificates/spBv1.0/g/NBIRTH/e", 1).receive();
     assertThat(certificate.retain()).isTrue();
     assertThat(certificate.payload()).asBase64Encoded().isEqualTo(BIRTH);
-    assertThat(alarms(nodes.api("n1"))).noneMatch(one -> one.startsWith("replica-differs"));
+    assertThat(alarms(nodes.api("n1"))).noneMatch(alarm -> alarm.startsWith("replica-differs"));
   }
 
   private String leader() {
@@ -87,7 +92,7 @@ class RuleFaultsTest {
         .until(
             () ->
                 nodes.status("n1", "role").entrySet().stream()
-                    .filter(one -> one.getValue().equals("leader"))
+                    .filter(entry -> entry.getValue().equals("leader"))
                     .findFirst(),
             Optional::isPresent)
         .orElseThrow()

@@ -57,13 +57,14 @@ class TenantFeaturesTest {
 
   private final Api api = Api.ready(relais);
 
-  private final MqttSocket acme = connect(ACME, "pump", how -> how);
-  private final MqttSocket globex = connect(GLOBEX, "pump", how -> how);
+  private final MqttSocket acme = connect(ACME, "pump", options -> options);
+  private final MqttSocket globex = connect(GLOBEX, "pump", options -> options);
 
-  private static MqttSocket connect(int listener, String clientId, UnaryOperator<Connecting> how) {
+  private static MqttSocket connect(
+      int listener, String clientId, UnaryOperator<Connecting> customizer) {
     var clients = new Clients(new BrokerUnderTest.Elsewhere(relais.listener(listener)));
     MqttSocket client = relais.closing(clients).open(MQTT_5).timeout(ProcessCluster.TIMEOUT);
-    client.connect(clientId, how);
+    client.connect(clientId, customizer);
     return client;
   }
 
@@ -82,7 +83,7 @@ class TenantFeaturesTest {
 
     acme.publish("$delayed/0/jobs/later", "delayed", 1);
     assertThat(next(acme, 1)).containsExactly("jobs/later delayed");
-    connect(ACME, "valve", how -> how.will("jobs/will", "gone", 1, false)).cut();
+    connect(ACME, "valve", options -> options.will("jobs/will", "gone", 1, false)).cut();
 
     assertThat(next(acme, 1)).containsExactly("jobs/will gone");
     globex.expectSilence();
@@ -138,7 +139,7 @@ class TenantFeaturesTest {
             json("{'topic': 'globex/spBv1.0/hall/NBIRTH/e', 'qos': 1, 'encoding': 'base64', 'payload': '%s'}")
                 .formatted(SWAPPED_BIRTH))
         .is(200);
-    MqttSocket outside = connect(OUTSIDE, "host", how -> how);
+    MqttSocket outside = connect(OUTSIDE, "host", options -> options);
 
     assertThat(acme.subscribe(certificate, 1).receive().payload())
         .asBase64Encoded()
@@ -148,20 +149,20 @@ class TenantFeaturesTest {
         .isEqualTo(SWAPPED_BIRTH);
     outside
         .subscribe("$sparkplug/#", 1)
-        .expectNothingRetained(connect(OUTSIDE, "other", how -> how));
+        .expectNothingRetained(connect(OUTSIDE, "other", options -> options));
 
     acme.subscribe("spBv1.0/hall/NCMD/e", 1);
     globex.subscribe("spBv1.0/hall/NCMD/e", 1);
-    connect(ACME, "host", how -> how).publish("spBv1.0/hall/NCMD/e", "rebirth", 1);
+    connect(ACME, "host", options -> options).publish("spBv1.0/hall/NCMD/e", "rebirth", 1);
     assertThat(next(acme, 1)).containsExactly("spBv1.0/hall/NCMD/e rebirth");
     globex.expectSilence();
   }
 
   @Test
   void a_full_tenant_cannot_store_more_through_sparkplug_certificates() {
-    MqttSocket edge = connect(FULL, "edge", how -> how);
+    MqttSocket edge = connect(FULL, "edge", options -> options);
     MqttSocket service =
-        connect(OUTSIDE, "service", how -> how).publishRetained("initech/filler", "x", 1);
+        connect(OUTSIDE, "service", options -> options).publishRetained("initech/filler", "x", 1);
     service.subscribe("$tenant/initech/$sparkplug/#", 1);
 
     publish(edge, "spBv1.0/full/NBIRTH/e", BIRTH, Properties.NONE);
@@ -227,7 +228,7 @@ class TenantFeaturesTest {
   void a_discovered_device_is_read_recorded_and_switched_in_its_own_tenant() {
     String config =
         json("{'name': 'Pump', 'cmd_t': 'pump/set', 'stat_t': 'pump/state', 'dev': {'ids': 'p'}}");
-    MqttSocket outside = connect(OUTSIDE, "pump", how -> how).subscribe("pump/set", 1);
+    MqttSocket outside = connect(OUTSIDE, "pump", options -> options).subscribe("pump/set", 1);
     outside.publishRetained("pump/state", "OFF", 1);
     acme.publishRetained("homeassistant/switch/p/config", config, 1)
         .publishRetained("pump/state", "ON", 1)
@@ -279,7 +280,7 @@ class TenantFeaturesTest {
       configure(webhook.formatted(service.url(), "globex", "door/#")).is(200);
       globex.publish("door/a", "still queued when the tenant changes", 1);
       configure(webhook.formatted(service.url(), "acmee", "door/#")).is(200);
-      connect(ACME, "early", how -> how).publish("door/a", "early", 1);
+      connect(ACME, "early", options -> options).publish("door/a", "early", 1);
       assertThat(api.get("/api/v1/webhooks").body()).contains("The tenant 'acmee' does not exist");
       assertThat(api.get("/api/v1/webhooks").content().at("/items/0/queuedEvents").asInt(-1))
           .isZero();
@@ -287,7 +288,7 @@ class TenantFeaturesTest {
       configure(webhook.formatted(service.url(), "acme", "door/#")).is(200);
 
       for (int listener : List.of(OUTSIDE, GLOBEX, ACME)) {
-        connect(listener, "door", how -> how).publish("door/a", "from " + listener, 1);
+        connect(listener, "door", options -> options).publish("door/a", "from " + listener, 1);
       }
 
       soon(

@@ -297,19 +297,19 @@ public final class BenchCommand implements Callable<Integer> {
 
   /// @throws ParameterException if options are wrong or contradict each other
   private Plan plan() throws IOException {
-    Scenario wanted = Scenario.of(scenario);
-    if (wanted == null) {
+    Scenario selected = Scenario.of(scenario);
+    if (selected == null) {
       throw wrong(
           "Unknown scenario '%s'. Use one of %s."
               .formatted(scenario, String.join(", ", Scenario.labels())));
     }
-    int participants = participants(wanted);
-    int publishing = publishers(wanted, participants);
-    int subscribing = subscribers(wanted, participants);
-    int visiting = wanted.paysForConnections() ? participants : 0;
-    int level = qos != null ? qos : wanted == Scenario.OFFLINE ? 1 : 0;
+    int participants = participants(selected);
+    int publishing = publishers(selected, participants);
+    int subscribing = subscribers(selected, participants);
+    int visiting = selected.paysForConnections() ? participants : 0;
+    int level = qos != null ? qos : selected == Scenario.OFFLINE ? 1 : 0;
     within("The QoS (-q)", level, 0, 2);
-    if (wanted == Scenario.OFFLINE && level == 0) {
+    if (selected == Scenario.OFFLINE && level == 0) {
       throw wrong(
           "Clients receive QoS 0 messages only while connected. For offline, use -q 1 or -q 2.");
     }
@@ -321,7 +321,7 @@ public final class BenchCommand implements Callable<Integer> {
     within("The number of threads (--loops)", loops, 1, 64);
     Duration measured = length("--duration", duration, Duration.ofMillis(100));
     Duration before = length("--warm-up", warmUp, Duration.ZERO);
-    if ((long) publishing * subscribing > FLOWS_MAX && !wanted.paired()) {
+    if ((long) publishing * subscribing > FLOWS_MAX && !selected.paired()) {
       throw wrong(
           "%d publishers and %d subscribers make more than the %d pairs that bench can track."
               .formatted(publishing, subscribing, FLOWS_MAX));
@@ -332,7 +332,7 @@ public final class BenchCommand implements Callable<Integer> {
               .formatted(topic));
     }
     ProtocolVersion protocol = protocol();
-    checkIdentity(wanted, protocol);
+    checkIdentity(selected, protocol);
     boolean secure = tls || cafile != null || (port != null && port == 8883);
     int at = port != null ? port : webSocket ? (secure ? 8084 : 8083) : secure ? 8883 : 1883;
     within("The port (-p)", at, 1, 65_535);
@@ -343,7 +343,7 @@ public final class BenchCommand implements Callable<Integer> {
         password != null ? password : username == null ? null : System.getenv("RELAIS_PASSWORD");
     Plan plan =
         new Plan(
-            wanted,
+            selected,
             servers(at),
             protocol,
             username,
@@ -356,7 +356,7 @@ public final class BenchCommand implements Callable<Integer> {
             publishing,
             subscribing,
             visiting,
-            wanted == Scenario.CONNECT ? Duration.ZERO : before,
+            selected == Scenario.CONNECT ? Duration.ZERO : before,
             measured,
             topic,
             connectRate,
@@ -369,10 +369,10 @@ public final class BenchCommand implements Callable<Integer> {
 
   private List<Server> servers(int usualPort) {
     List<Server> servers = new ArrayList<>();
-    for (String one : host.split(",", -1)) {
-      Matcher parts = HOST.matcher(one.strip());
+    for (String entry : host.split(",", -1)) {
+      Matcher parts = HOST.matcher(entry.strip());
       if (!parts.matches()) {
-        throw wrong("'" + one + "' is not a host. Use HOST or HOST:PORT.");
+        throw wrong("'" + entry + "' is not a host. Use HOST or HOST:PORT.");
       }
       String name = parts.group(1) == null ? parts.group(3) : parts.group(1);
       int at = parts.group(2) == null ? usualPort : Integer.parseInt(parts.group(2));
@@ -386,68 +386,68 @@ public final class BenchCommand implements Callable<Integer> {
     return List.copyOf(servers);
   }
 
-  private int participants(Scenario wanted) {
+  private int participants(Scenario selected) {
     int usual =
         Math.max(
-            wanted.clientsByDefault(),
-            Math.max(wanted.publishersByDefault(), wanted.subscribersByDefault()));
+            selected.clientsByDefault(),
+            Math.max(selected.publishersByDefault(), selected.subscribersByDefault()));
     boolean given = clients != null;
-    if (given && wanted.publishes() && wanted.subscribes() && !wanted.paired()) {
+    if (given && selected.publishes() && selected.subscribes() && !selected.paired()) {
       throw wrong(
           "%s has two kinds of clients. Use --publishers and --subscribers."
-              .formatted(wanted.label()));
+              .formatted(selected.label()));
     }
     int count = clients != null ? clients : usual;
     within("The number of clients (--clients)", count, 1, CLIENTS_MAX);
     return count;
   }
 
-  private int publishers(Scenario wanted, int participants) {
+  private int publishers(Scenario selected, int participants) {
     return count(
-        wanted,
-        wanted.publishes(),
+        selected,
+        selected.publishes(),
         publishers,
         participants,
-        wanted.publishersByDefault(),
+        selected.publishersByDefault(),
         "publishers");
   }
 
-  private int subscribers(Scenario wanted, int participants) {
+  private int subscribers(Scenario selected, int participants) {
     return count(
-        wanted,
-        wanted.subscribes(),
+        selected,
+        selected.subscribes(),
         subscribers,
         participants,
-        wanted.subscribersByDefault(),
+        selected.subscribersByDefault(),
         "subscribers");
   }
 
   private int count(
-      Scenario wanted,
+      Scenario selected,
       boolean has,
       @Nullable Integer given,
       int participants,
       int usual,
-      String what) {
-    boolean oneKind = wanted.publishes() != wanted.subscribes();
-    if (given != null && (!has || wanted.paired())) {
+      String role) {
+    boolean oneKind = selected.publishes() != selected.subscribes();
+    if (given != null && (!has || selected.paired())) {
       throw wrong(
-          wanted.paired()
-              ? "%s uses pairs. Use --clients.".formatted(wanted.label())
-              : "%s has no %s.".formatted(wanted.label(), what));
+          selected.paired()
+              ? "%s uses pairs. Use --clients.".formatted(selected.label())
+              : "%s has no %s.".formatted(selected.label(), role));
     }
     if (given != null && clients != null) {
-      throw wrong("Use either --clients or --%s, not both.".formatted(what));
+      throw wrong("Use either --clients or --%s, not both.".formatted(role));
     }
     if (!has) {
       return 0;
     }
-    int count = given != null ? given : wanted.paired() || oneKind ? participants : usual;
-    within("The number of " + what + " (--" + what + ")", count, 1, CLIENTS_MAX);
+    int count = given != null ? given : selected.paired() || oneKind ? participants : usual;
+    within("The number of " + role + " (--" + role + ")", count, 1, CLIENTS_MAX);
     return count;
   }
 
-  private Duration length(String option, String text, Duration least) {
+  private Duration length(String option, String text, Duration min) {
     Matcher parts = LENGTH.matcher(text);
     if (!parts.matches()) {
       throw wrong(option + " must be a duration such as 500ms, 10s, 2m or 1h, not '" + text + "'.");
@@ -461,8 +461,8 @@ public final class BenchCommand implements Callable<Integer> {
           case "h" -> Duration.ofHours(number);
           default -> Duration.ofSeconds(number);
         };
-    if (length.compareTo(least) < 0 || length.compareTo(Duration.ofHours(24)) > 0) {
-      throw wrong(option + " must be from " + least.toMillis() + "ms to 24h, not '" + text + "'.");
+    if (length.compareTo(min) < 0 || length.compareTo(Duration.ofHours(24)) > 0) {
+      throw wrong(option + " must be from " + min.toMillis() + "ms to 24h, not '" + text + "'.");
     }
     return length;
   }
@@ -475,8 +475,8 @@ public final class BenchCommand implements Callable<Integer> {
     };
   }
 
-  private void checkIdentity(Scenario wanted, ProtocolVersion protocol) {
-    if (wanted == Scenario.LOGIN && username == null) {
+  private void checkIdentity(Scenario selected, ProtocolVersion protocol) {
+    if (selected == Scenario.LOGIN && username == null) {
       throw wrong("login needs a user name (-u) and a password (RELAIS_PASSWORD or -P).");
     }
     if (password != null && username == null && !protocol.isV5()) {
@@ -519,9 +519,9 @@ public final class BenchCommand implements Callable<Integer> {
             .formatted(connections, possible, allowed);
   }
 
-  private void within(String what, long value, long least, long most) {
-    if (value < least || value > most) {
-      throw wrong("%s must be from %d to %d, not %d.".formatted(what, least, most, value));
+  private void within(String label, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw wrong("%s must be from %d to %d, not %d.".formatted(label, min, max, value));
     }
   }
 

@@ -98,10 +98,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         .handler(
             new ChannelInitializer<Channel>() {
               @Override
-              protected void initChannel(Channel made) {
-                channel = made;
-                Transport.prepare(made, plan, server);
-                made.pipeline().addLast(Connection.this);
+              protected void initChannel(Channel newChannel) {
+                channel = newChannel;
+                Transport.prepare(newChannel, plan, server);
+                newChannel.pipeline().addLast(Connection.this);
               }
             })
         .connect(server.address())
@@ -337,9 +337,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   /// Closes for a reason of ours or the server's.
-  void fail(String why) {
+  void fail(String reason) {
     if (cause == null) {
-      cause = why;
+      cause = reason;
     }
     close();
   }
@@ -364,7 +364,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     fail(Transport.sentence(thrown));
   }
 
-  private void onEnd(@Nullable String why) {
+  private void onEnd(@Nullable String reason) {
     if (down) {
       return;
     }
@@ -376,7 +376,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (out != null) {
       out.release();
     }
-    peer.onDown(up, asked ? null : cause != null ? cause : why);
+    peer.onDown(up, asked ? null : cause != null ? cause : reason);
   }
 
   private static void cancel(@Nullable ScheduledFuture<?> task) {

@@ -52,7 +52,7 @@ final class Subscriber implements Connection.Peer {
 
   void onOpen(long dueNanos) {
     boolean session = plan.scenario() == Scenario.OFFLINE && visit != Visit.LAST;
-    var made =
+    var newConnection =
         new Connection(
             plan,
             plan.serverOfSubscriber(number),
@@ -60,8 +60,8 @@ final class Subscriber implements Connection.Peer {
             plan.connect(
                 "sub", number, !session || visit == Visit.FIRST && plan.version().isV5(), session),
             this);
-    connection = made;
-    made.open(dueNanos);
+    connection = newConnection;
+    newConnection.open(dueNanos);
   }
 
   void onReturn(long dueNanos) {
@@ -105,8 +105,9 @@ final class Subscriber implements Connection.Peer {
     }
     switch (visit) {
       case FIRST -> {
-        var wanted = new Packet.Subscription(plan.filter(number), plan.qos(), false, false, 0);
-        open.send(new Packet.Subscribe(1, Properties.NONE, List.of(wanted)));
+        var subscription =
+            new Packet.Subscription(plan.filter(number), plan.qos(), false, false, 0);
+        open.send(new Packet.Subscribe(1, Properties.NONE, List.of(subscription)));
         open.flush();
       }
       case RETURN -> {

@@ -437,9 +437,9 @@ final class Trial {
         tally.errors());
   }
 
-  private static <T> T ask(Loop loop, Callable<T> question) throws InterruptedException {
+  private static <T> T ask(Loop loop, Callable<T> task) throws InterruptedException {
     try {
-      return loop.events().submit(question).get();
+      return loop.events().submit(task).get();
     } catch (ExecutionException e) {
       throw new IllegalStateException("a loop could not answer", e.getCause());
     }

@@ -45,8 +45,8 @@ final class DecodeOptions {
   private @Nullable PayloadPrinter printer;
 
   void check(ConnectOptions options) {
-    String wanted = requireNonNullElse(format, "auto");
-    if (!wanted.matches(proto == null ? "auto|cbor|msgpack|sparkplug" : "auto|protobuf")
+    String formatName = requireNonNullElse(format, "auto");
+    if (!formatName.matches(proto == null ? "auto|cbor|msgpack|sparkplug" : "auto|protobuf")
         || (proto == null && protoMessage != null)) {
       throw options.wrong(
           "Use either --decode, alone or with cbor, msgpack or sparkplug, or --proto FILE.");
@@ -56,7 +56,7 @@ final class DecodeOptions {
           format == null && proto == null
               ? null
               : new PayloadPrinter(
-                  wanted,
+                  formatName,
                   proto == null ? null : SavedText.lenient(Files.readAllBytes(proto)),
                   protoMessage);
     } catch (IOException e) {
@@ -94,7 +94,7 @@ final class DecodeOptions {
     }
   }
 
-  Message decoded(Message message, Consumer<String> complaint) {
+  Message decoded(Message message, Consumer<String> warnings) {
     return printer == null
         ? message
         : message.withPayload(
@@ -102,6 +102,6 @@ final class DecodeOptions {
                 message.topic(),
                 message.payload(),
                 message.properties().contentType(),
-                why -> complaint.accept("Warning: " + why)));
+                reason -> warnings.accept("Warning: " + reason)));
   }
 }

@@ -192,19 +192,19 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
   }
 
   private static MqttClientException notAccepted(
-      Mqtt5ReasonCode reason, Optional<MqttUtf8String> why) {
+      Mqtt5ReasonCode reason, Optional<MqttUtf8String> reasonString) {
     return MqttClientException.general(
         "The server did not accept the message: "
             + words(reason.toString())
             + hex(reason.getCode())
             + "."
-            + said(why));
+            + said(reasonString));
   }
 
   /// A Reason String as a further sentence, without characters that control the terminal.
-  static String said(Optional<MqttUtf8String> why) {
-    return why.map(
-            text -> " It says: " + Printable.line(text.toString().replaceAll("\\p{Cc}", "?")))
+  static String said(Optional<MqttUtf8String> reasonString) {
+    return reasonString
+        .map(text -> " It says: " + Printable.line(text.toString().replaceAll("\\p{Cc}", "?")))
         .orElse("");
   }
 
@@ -253,11 +253,11 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
     return MqttClientException.general("TLS with " + address() + " failed: " + bad.getMessage());
   }
 
-  private MqttClientException noMqtt(String what) {
+  private MqttClientException noMqtt(String symptom) {
     return MqttClientException.general(
         address()
             + " accepted the connection but "
-            + what
+            + symptom
             + ": it does not seem to speak MQTT here. Is the port right (-p)?");
   }
 

@@ -43,7 +43,7 @@ record FixedAuthentication(String method, Optional<String> data)
 
   @Override
   public CompletableFuture<Boolean> onContinue(
-      Mqtt5ClientConfig config, Mqtt5Auth auth, Mqtt5AuthBuilder answer) {
+      Mqtt5ClientConfig config, Mqtt5Auth auth, Mqtt5AuthBuilder response) {
     return CompletableFuture.completedFuture(false);
   }
 

@@ -155,14 +155,14 @@ final class MessageFormat {
   }
 
   /// Prints one message into `out`, without an end of line. What cannot be printed is told to
-  /// `complaint`.
+  /// `warnings`.
   void print(
-      Message message, ZonedDateTime now, ByteArrayOutputStream out, Consumer<String> complaint) {
+      Message message, ZonedDateTime now, ByteArrayOutputStream out, Consumer<String> warnings) {
     for (var piece : pieces) {
       switch (piece) {
         case Piece.Literal literal -> out.writeBytes(literal.bytes());
         case Piece.Time time -> text(Strftime.format(time.conversion(), now), out);
-        case Piece.Field field -> field(field, message, now, out, complaint);
+        case Piece.Field field -> field(field, message, now, out, warnings);
       }
     }
   }
@@ -172,7 +172,7 @@ final class MessageFormat {
       Message message,
       ZonedDateTime now,
       ByteArrayOutputStream out,
-      Consumer<String> complaint) {
+      Consumer<String> warnings) {
     var properties = message.properties();
     switch (field.kind()) {
       case 'A', 'S' -> number("", field, out); // never asked for, hence never sent by a server
@@ -192,7 +192,7 @@ final class MessageFormat {
                   + Strftime.format('z', now),
               field,
               out);
-      case 'j', 'J' -> json(field.kind() == 'J', message, now, out, complaint);
+      case 'j', 'J' -> json(field.kind() == 'J', message, now, out, warnings);
       case 'l' -> number(Integer.toString(message.payload().length), field, out);
       case 'P' ->
           text(
@@ -217,7 +217,7 @@ final class MessageFormat {
       Message message,
       ZonedDateTime now,
       ByteArrayOutputStream out,
-      Consumer<String> complaint) {
+      Consumer<String> warnings) {
     var micros = Strftime.format('N', now).substring(0, 6);
     var timestamp =
         Strftime.format('F', now)
@@ -230,7 +230,7 @@ final class MessageFormat {
         .ifPresentOrElse(
             json -> text(json, out),
             () ->
-                complaint.accept(
+                warnings.accept(
                     "Message payload is not valid JSON on topic " + message.topic() + "."));
   }
 

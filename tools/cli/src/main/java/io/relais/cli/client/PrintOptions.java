@@ -65,10 +65,10 @@ final class PrintOptions {
   }
 
   /// Writes and flushes one message; false when nobody reads any more.
-  boolean print(Message message, Clock clock, PrintStream out, Consumer<String> complaint) {
+  boolean print(Message message, Clock clock, PrintStream out, Consumer<String> warnings) {
     line.reset();
     if (parsed != null) {
-      parsed.print(message, ZonedDateTime.now(clock), line, e -> complaint.accept("Error: " + e));
+      parsed.print(message, ZonedDateTime.now(clock), line, e -> warnings.accept("Error: " + e));
     } else if (verbose) {
       line.writeBytes((message.topic() + " ").getBytes(StandardCharsets.UTF_8));
       line.writeBytes(

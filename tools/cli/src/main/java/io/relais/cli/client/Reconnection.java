@@ -24,8 +24,8 @@ final class Reconnection implements MqttClientConnectedListener, MqttClientDisco
   private final CompletableFuture<Integer> lost = new CompletableFuture<>();
   private boolean connectedOnce;
 
-  Reconnection(boolean wanted, Explanation explanation, Consumer<String> notice) {
-    this.wanted = wanted;
+  Reconnection(boolean enabled, Explanation explanation, Consumer<String> notice) {
+    this.wanted = enabled;
     this.explanation = explanation;
     this.notice = notice;
   }

@@ -66,23 +66,23 @@ public final class RrCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     connect.check(true);
     var to = topic == null ? connect.urlTopic().orElse(null) : topic;
-    var answerTo = responseTopic;
-    if (to == null || answerTo == null || payload.count() != 1) {
+    var replyTopic = responseTopic;
+    if (to == null || replyTopic == null || payload.count() != 1) {
       throw connect.wrong(
           "Add the topics of the request (-t) and of the response (-e), and a payload with -m, -f,"
               + " -n or -s.");
     }
     Topics.checkName(to, connect);
-    Topics.checkName(answerTo, connect);
+    Topics.checkName(replyTopic, connect);
     Topics.checkQos(qos, connect);
     print.check(connect);
     try {
-      var properties = connect.properties().message(Packet.PUBLISH).withResponseTopic(answerTo);
+      var properties = connect.properties().message(Packet.PUBLISH).withResponseTopic(replyTopic);
       var request = new Message(to, payload.read(), qos, retain, properties);
       var run = new Run(connect, false, this::onMessage);
       return run.execute(
           link -> {
-            var _ = run.await(link.subscribe(List.of(answerTo), qos, false)).check();
+            var _ = run.await(link.subscribe(List.of(replyTopic), qos, false)).check();
             run.await(link.publish(request));
             var message = run.await(response, timeout);
             print.print(message, Clock.system(ZoneId.systemDefault()), System.out, run::complain);

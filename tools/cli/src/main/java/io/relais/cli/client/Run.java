@@ -61,10 +61,10 @@ final class Run {
   }
 
   /// Waits for an answer of the server, or for the end of the connection.
-  <T> T await(CompletableFuture<T> answer) throws InterruptedException {
+  <T> T await(CompletableFuture<T> response) throws InterruptedException {
     try {
-      CompletableFuture.anyOf(answer, reconnection.lost()).get();
-      return answer.join();
+      CompletableFuture.anyOf(response, reconnection.lost()).get();
+      return response.join();
     } catch (ExecutionException | CompletionException e) {
       var cause = e.getCause();
       throw explanation.of(cause == null ? e : cause);
@@ -85,10 +85,10 @@ final class Run {
   /// As [#await], for so many seconds at most; 0 waits for ever.
   ///
   /// @throws MqttClientException with the exit code of a timeout
-  <T> T await(CompletableFuture<T> answer, int seconds) throws InterruptedException {
+  <T> T await(CompletableFuture<T> response, int seconds) throws InterruptedException {
     if (seconds > 0) {
       try {
-        CompletableFuture.anyOf(answer, reconnection.lost()).get(seconds, TimeUnit.SECONDS);
+        CompletableFuture.anyOf(response, reconnection.lost()).get(seconds, TimeUnit.SECONDS);
       } catch (TimeoutException e) {
         throw new MqttClientException(
             MqttClientException.TIMED_OUT, "Timed out after " + seconds + " s.");
@@ -96,7 +96,7 @@ final class Run {
         debug("The wait ended: " + e.getMessage());
       }
     }
-    return await(answer);
+    return await(response);
   }
 
   void debug(String message) {

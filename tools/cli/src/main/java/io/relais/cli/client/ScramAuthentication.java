@@ -69,13 +69,13 @@ final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
 
   @Override
   public CompletableFuture<Boolean> onContinue(
-      Mqtt5ClientConfig config, Mqtt5Auth auth, Mqtt5AuthBuilder answer) {
+      Mqtt5ClientConfig config, Mqtt5Auth auth, Mqtt5AuthBuilder response) {
     try {
       int iterations = exchange().serverFirstMessage(text(auth.getData())).getIterationCount();
       if (iterations < ITERATIONS_MIN || iterations > ITERATIONS_MAX) {
         return refusal();
       }
-      answer.data(exchange().clientFinalMessage().toString().getBytes(UTF_8));
+      response.data(exchange().clientFinalMessage().toString().getBytes(UTF_8));
       return CompletableFuture.completedFuture(true);
     } catch (ScramException | IllegalArgumentException | IllegalStateException _) {
       return refusal();

@@ -193,7 +193,7 @@ public final class SubCommand implements Callable<Integer> {
 
   private static boolean matches(List<String> filters, Message message) {
     return filters.stream()
-        .anyMatch(one -> io.relais.protocol.Topics.matches(one, message.topic()));
+        .anyMatch(filter -> io.relais.protocol.Topics.matches(filter, message.topic()));
   }
 
   private static void clear(Message retained, Run current) {

@@ -23,9 +23,9 @@ final class AccessCommands {
 
   private AccessCommands() {}
 
-  private static String copied(String what, int count, String key) {
+  private static String copied(String kind, int count, String key) {
     return "Copied all %s (%d). The file still takes precedence. Delete %s from the configuration, then run: relais ctl config reload"
-        .formatted(what, count, key);
+        .formatted(kind, count, key);
   }
 
   @Command(
@@ -52,7 +52,7 @@ final class AccessCommands {
         description =
             "Adds a user. Reads the password from RELAIS_NEW_PASSWORD, or prompts for it.")
     int add(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--group",
                 paramLabel = "GROUP",
@@ -61,7 +61,7 @@ final class AccessCommands {
         @Option(names = "--scram", description = SCRAM) boolean scram,
         @Parameters(paramLabel = "USER", description = "User name.") String username)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             api.call(
                 "POST",
@@ -75,7 +75,7 @@ final class AccessCommands {
                     scram,
                     "password",
                     ApiOptions.newPassword(username)));
-            asked.say("added " + username);
+            apiOptions.say("added " + username);
           });
     }
 
@@ -84,7 +84,7 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description = "Sets the groups of a user. This applies to connected clients too.")
     int groups(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Mixin AllowOrphans orphans,
         @Parameters(index = "0", paramLabel = "USER", description = "User name.") String username,
         @Parameters(
@@ -94,13 +94,13 @@ final class AccessCommands {
                     "The user's complete list of groups. If omitted, the user is removed from all groups.")
             @Nullable List<String> groups)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             api.call(
                 "PUT",
                 ApiClient.path("/api/v1/users/{}", orphans.addTo(Map.of()), username),
                 Map.of("groups", groups == null ? List.of() : groups));
-            asked.say("changed");
+            apiOptions.say("changed");
           });
     }
 
@@ -111,7 +111,7 @@ final class AccessCommands {
             "Adds users from a file: CSV with the header username,password[,groups], a JSON array, or a"
                 + " password file from mosquitto_passwd or relais passwd.")
     int importFile(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Mixin AllowOrphans orphans,
         @Option(
                 names = "--format",
@@ -129,32 +129,32 @@ final class AccessCommands {
         throws IOException {
       int[] refused = {0};
       int code =
-          asked.run(
+          apiOptions.run(
               api -> {
                 var query = new LinkedHashMap<String, Object>();
                 query.put("format", format == null ? formatOf(file) : format);
                 query.put("replace", replace);
                 query.put("dryRun", dryRun);
                 query.put("scram", scram);
-                JsonNode said =
+                JsonNode result =
                     api.send(
                         "POST",
                         ApiClient.path("/api/v1/users/import", orphans.addTo(query)),
                         Files.readAllBytes(file));
-                refused[0] = said.get("refused").intValue();
-                if (asked.json) {
-                  asked.print(said);
+                refused[0] = result.get("refused").intValue();
+                if (apiOptions.json) {
+                  apiOptions.print(result);
                   return;
                 }
-                asked.say(
+                apiOptions.say(
                     "%s%d added, %d replaced, %d refused"
                         .formatted(
                             dryRun ? "dry run: " : "",
-                            said.get("added").intValue(),
-                            said.get("replaced").intValue(),
+                            result.get("added").intValue(),
+                            result.get("replaced").intValue(),
                             refused[0]));
                 if (refused[0] > 0) {
-                  asked.print(said.get("refusals"), "line", "username", "reason");
+                  apiOptions.print(result.get("refusals"), "line", "username", "reason");
                 }
               });
       return code == 0 && refused[0] > 0 ? 1 : code;
@@ -165,20 +165,20 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description =
             "Copies the users from the password file to the store, where you can change them.")
-    int copyToStore(@Mixin ApiOptions asked) throws IOException {
-      return asked.run(
+    int copyToStore(@Mixin ApiOptions apiOptions) throws IOException {
+      return apiOptions.run(
           api -> {
-            JsonNode said = api.call("POST", "/api/v1/users/copy-to-store", null, JsonNode.class);
-            if (!said.get("refusals").isEmpty()) {
-              asked.print(said.get("refusals"), "username", "reason");
+            JsonNode result = api.call("POST", "/api/v1/users/copy-to-store", null, JsonNode.class);
+            if (!result.get("refusals").isEmpty()) {
+              apiOptions.print(result.get("refusals"), "username", "reason");
               throw new IOException(
                   "these users were not copied, so keep them in the password file");
             }
-            asked.tell(
-                said,
+            apiOptions.tell(
+                result,
                 copied(
                     "users",
-                    said.get("added").intValue() + said.get("replaced").intValue(),
+                    result.get("added").intValue() + result.get("replaced").intValue(),
                     "authentication.password-file"));
           });
     }
@@ -188,11 +188,11 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description =
             "Estimates how long the node needs to check all passwords once, as after a restart.")
-    int loginTime(@Mixin ApiOptions asked) throws IOException {
-      return asked.run(
+    int loginTime(@Mixin ApiOptions apiOptions) throws IOException {
+      return apiOptions.run(
           api -> {
             JsonNode time = api.call("GET", "/api/v1/users/login-time", null, JsonNode.class);
-            asked.tell(
+            apiOptions.tell(
                 time,
                 "About %s s. Users: %s, with a slow hash: %s"
                     .formatted(time.get("seconds"), time.get("users"), time.get("slowUsers")));
@@ -209,7 +209,7 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description = "Changes the password of a user.")
     int password(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--scram",
                 negatable = true,
@@ -217,7 +217,7 @@ final class AccessCommands {
             @Nullable Boolean scram,
         @Parameters(paramLabel = "USER", description = "User name.") String username)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             var change = new HashMap<String, Object>();
             change.put("password", ApiOptions.newPassword(username));
@@ -225,19 +225,19 @@ final class AccessCommands {
               change.put("scram", scram);
             }
             api.call("PUT", ApiClient.path("/api/v1/users/{}", Map.of(), username), change);
-            asked.say("changed");
+            apiOptions.say("changed");
           });
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes a user.")
     int remove(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "USER", description = "User name.") String username)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path("/api/v1/users/{}", Map.of(), username), null);
-            asked.say("removed");
+            apiOptions.say("removed");
           });
     }
   }
@@ -281,7 +281,7 @@ final class AccessCommands {
         description =
             "Adds an account. Reads the password from RELAIS_NEW_PASSWORD, or prompts for it.")
     int add(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--role",
                 required = true,
@@ -290,7 +290,7 @@ final class AccessCommands {
             String role,
         @Parameters(paramLabel = "ACCOUNT", description = "Name of the account.") String username)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             api.call(
                 "POST",
@@ -302,7 +302,7 @@ final class AccessCommands {
                     role,
                     "password",
                     ApiOptions.newPassword(username)));
-            asked.say("added " + username);
+            apiOptions.say("added " + username);
           });
     }
 
@@ -311,7 +311,7 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description = "Changes the role or the password of an account.")
     int set(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--role",
                 paramLabel = "ROLE",
@@ -323,7 +323,7 @@ final class AccessCommands {
             boolean password,
         @Parameters(paramLabel = "ACCOUNT", description = "Name of the account.") String username)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, Object> body = new HashMap<>();
             if (role != null) {
@@ -333,19 +333,20 @@ final class AccessCommands {
               body.put("password", ApiOptions.newPassword(username));
             }
             api.call("PUT", ApiClient.path("/api/v1/accounts/{}", Map.of(), username), body);
-            asked.say("changed");
+            apiOptions.say("changed");
           });
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes an account.")
     int remove(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Mixin CreatedKeys created,
         @Parameters(paramLabel = "ACCOUNT", description = "Name of the account.") String username)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api ->
-              created.remove(asked, api, "/api/v1/accounts/{}", username, "account:" + username));
+              created.remove(
+                  apiOptions, api, "/api/v1/accounts/{}", username, "account:" + username));
     }
   }
 
@@ -377,7 +378,7 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description = "Creates an API key and prints it. The key cannot be shown again.")
     int add(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--role",
                 required = true,
@@ -394,24 +395,25 @@ final class AccessCommands {
         @Parameters(paramLabel = "NAME", description = "Name of the program that uses the API key.")
             String name)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, Object> body = new HashMap<>(Map.of("name", name, "role", role));
             if (scopes != null) {
               body.put("scopes", scopes);
             }
-            JsonNode made = api.call("POST", "/api/v1/keys", body, JsonNode.class);
-            asked.tell(made, made.get("key").stringValue());
+            JsonNode created = api.call("POST", "/api/v1/keys", body, JsonNode.class);
+            apiOptions.tell(created, created.get("key").stringValue());
           });
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes an API key.")
     int remove(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Mixin CreatedKeys created,
         @Parameters(paramLabel = "ID", description = "ID of the API key.") String id)
         throws IOException {
-      return asked.run(api -> created.remove(asked, api, "/api/v1/keys/{}", id, "key:" + id));
+      return apiOptions.run(
+          api -> created.remove(apiOptions, api, "/api/v1/keys/{}", id, "key:" + id));
     }
   }
 
@@ -448,12 +450,12 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description =
             "Copies the rules from the configuration file to the store, where you can change them.")
-    int copyToStore(@Mixin ApiOptions asked) throws IOException {
-      return asked.run(
+    int copyToStore(@Mixin ApiOptions apiOptions) throws IOException {
+      return apiOptions.run(
           api -> {
             JsonNode rules =
                 api.call("POST", "/api/v1/authorization/rules/copy-to-store", null, JsonNode.class);
-            asked.tell(rules, copied("rules", rules.size(), "authorization.rules"));
+            apiOptions.tell(rules, copied("rules", rules.size(), "authorization.rules"));
           });
     }
 
@@ -462,20 +464,20 @@ final class AccessCommands {
         mixinStandardHelpOptions = true,
         description = "Shows what the rules in a JSON file would change, without applying them.")
     int tryOut(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "FILE", description = "JSON array of rules.") Path file)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             JsonNode rules = JsonFile.list(file);
             JsonNode tried =
                 api.call("POST", "/api/v1/authorization/rules/try", rules, JsonNode.class);
-            if (asked.json) {
-              asked.print(tried);
+            if (apiOptions.json) {
+              apiOptions.print(tried);
               return;
             }
             JsonNode changes = tried.get("changes");
-            asked.print(
+            apiOptions.print(
                 changes,
                 "action",
                 "clientId",
@@ -485,7 +487,7 @@ final class AccessCommands {
                 "ruleBefore",
                 "rule",
                 "topic");
-            asked.say(
+            apiOptions.say(
                 "%d changes for %d subscriptions and %d recent messages%s"
                     .formatted(
                         changes.size(),
@@ -501,14 +503,14 @@ final class AccessCommands {
         description =
             "Replaces all rules with those in a JSON file. Use the format that --json prints.")
     int set(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "FILE", description = "JSON array of rules.") Path file)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             JsonNode rules = JsonFile.list(file);
             api.call("PUT", "/api/v1/authorization/rules", rules);
-            asked.say(rules.size() + " rules are in force");
+            apiOptions.say(rules.size() + " rules are in force");
           });
     }
   }

@@ -24,10 +24,10 @@ final class AcmeCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description =
           "Orders a certificate with a new private key now, or skips the retry delay after a failure.")
-  int renew(@Mixin ApiOptions asked) throws IOException {
-    return asked.run(
+  int renew(@Mixin ApiOptions apiOptions) throws IOException {
+    return apiOptions.run(
         api ->
-            asked.tell(
+            apiOptions.tell(
                 requireNonNull(api.call("POST", "/api/v1/acme/renew", null)),
                 "requested; 'relais ctl acme' shows the result"));
   }

@@ -153,11 +153,11 @@ final class ApiOptions {
   }
 
   /// Behind what went wrong, which is what is told.
-  private static void signOut(ApiClient api, Exception wrong) {
+  private static void signOut(ApiClient api, Exception failure) {
     try {
       api.call("DELETE", "/api/v1/session", null);
     } catch (IOException | RuntimeException e) {
-      wrong.addSuppressed(e);
+      failure.addSuppressed(e);
     }
   }
 
@@ -165,12 +165,12 @@ final class ApiOptions {
   ///
   /// @throws IOException where the node ends it, with the reason
   void follow(ApiClient api, String path, BiConsumer<String, String> event) throws IOException {
-    String[] why = {""};
+    String[] reason = {""};
     api.listen(
         path,
         (kind, data) -> {
           if (kind.equals("end")) {
-            why[0] = ": " + Json.MAPPER.readTree(data).path("reason").asString("");
+            reason[0] = ": " + Json.MAPPER.readTree(data).path("reason").asString("");
           } else if (kind.equals("missing")) {
             warnOfMissing(
                 Json.MAPPER
@@ -183,7 +183,7 @@ final class ApiOptions {
             event.accept(kind, data);
           }
         });
-    throw new IOException("The node ended the stream" + why[0]);
+    throw new IOException("The node ended the stream" + reason[0]);
   }
 
   Duration duration(String option, String time) {
@@ -200,8 +200,8 @@ final class ApiOptions {
     };
   }
 
-  ParameterException wrong(String why) {
-    return new ParameterException(command.commandLine(), why);
+  ParameterException wrong(String message) {
+    return new ParameterException(command.commandLine(), message);
   }
 
   private URI parsedUrl() {
@@ -226,12 +226,12 @@ final class ApiOptions {
 
   private ApiClient client() throws IOException {
     URI parsed = parsedUrl();
-    boolean own = cafile != null || insecure;
-    if (own && !parsed.getScheme().equals("https")) {
+    boolean hasCustomTls = cafile != null || insecure;
+    if (hasCustomTls && !parsed.getScheme().equals("https")) {
       throw wrong("--cafile and --insecure work only with https, but the URL is " + url);
     }
     SSLContext context = null;
-    if (own) {
+    if (hasCustomTls) {
       var tls = new ClientTls(cafile, null, null);
       try {
         context = tls.context(insecure ? tls.trust().forAnyHost() : tls.trust());
@@ -301,14 +301,15 @@ final class ApiOptions {
   }
 
   /// Prints the first items of a list as a table of these fields.
-  int list(String path, Map<String, ? extends @Nullable Object> query, int most, String... columns)
+  int list(
+      String path, Map<String, ? extends @Nullable Object> query, int maxItems, String... columns)
       throws IOException {
     return run(
         api -> {
-          Lists.First first = Lists.first(api, path, query, most);
+          Lists.First first = Lists.first(api, path, query, maxItems);
           List<String> shown = new ArrayList<>(List.of(columns));
           if (api.isCluster()
-              && first.items().valueStream().anyMatch(one -> one.hasNonNull("node"))) {
+              && first.items().valueStream().anyMatch(item -> item.hasNonNull("node"))) {
             shown.add(1, "node");
           }
           print(first, shown.toArray(String[]::new));
@@ -335,23 +336,23 @@ final class ApiOptions {
   }
 
   /// Prints one thing, a line for each field.
-  void print(@Nullable JsonNode one) {
+  void print(@Nullable JsonNode item) {
     PrintWriter out = command.commandLine().getOut();
-    if (one == null) {
+    if (item == null) {
       return;
     }
     if (json) {
-      println(one.toPrettyString());
+      println(item.toPrettyString());
     } else {
-      Table.print(out, one);
+      Table.print(out, item);
     }
     out.flush();
   }
 
   /// Prints what came of a call: as JSON, or as this sentence.
-  void tell(JsonNode one, String sentence) {
+  void tell(JsonNode result, String sentence) {
     if (json) {
-      print(one);
+      print(result);
     } else {
       say(sentence);
     }

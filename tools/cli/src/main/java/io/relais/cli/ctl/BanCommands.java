@@ -37,7 +37,7 @@ final class BanCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Bans clients and disconnects them.")
   int add(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(
               names = "--kind",
               required = true,
@@ -61,31 +61,31 @@ final class BanCommands implements Callable<Integer> {
       @Parameters(paramLabel = "VALUE", description = "Client ID, user or address.") String value)
       throws IOException {
     if (until != null && time != null) {
-      throw asked.wrong("Use either --until or --for, not both");
+      throw apiOptions.wrong("Use either --until or --for, not both");
     }
     var ban =
         new Ban(
             null,
-            kind(asked, kind),
+            kind(apiOptions, kind),
             value,
             reason,
             null,
-            end(asked, until, time, Instant.now()),
+            end(apiOptions, until, time, Instant.now()),
             null);
-    return asked.run(
+    return apiOptions.run(
         api -> {
-          JsonNode made = api.call("POST", "/api/v1/bans", ban, JsonNode.class);
-          asked.tell(made, "banned: " + made.get("id").stringValue());
+          JsonNode created = api.call("POST", "/api/v1/bans", ban, JsonNode.class);
+          apiOptions.tell(created, "banned: " + created.get("id").stringValue());
         });
   }
 
-  private static BanKind kind(ApiOptions asked, String text) {
+  private static BanKind kind(ApiOptions apiOptions, String text) {
     for (BanKind kind : BanKind.values()) {
       if (label(kind).equals(text)) {
         return kind;
       }
     }
-    throw asked.wrong(
+    throw apiOptions.wrong(
         "--kind is '%s'; expected one of %s"
             .formatted(
                 text,
@@ -98,29 +98,30 @@ final class BanCommands implements Callable<Integer> {
   }
 
   private static @Nullable Instant end(
-      ApiOptions asked, @Nullable String until, @Nullable String time, Instant now) {
+      ApiOptions apiOptions, @Nullable String until, @Nullable String time, Instant now) {
     if (until != null) {
       try {
         return Instant.parse(until);
       } catch (DateTimeException e) {
-        throw asked.wrong("--until is '" + until + "'. Write the time like 2027-01-31T12:00:00Z");
+        throw apiOptions.wrong(
+            "--until is '" + until + "'. Write the time like 2027-01-31T12:00:00Z");
       }
     }
     if (time == null) {
       return null;
     }
-    return now.plus(asked.duration("--for", time));
+    return now.plus(apiOptions.duration("--for", time));
   }
 
   @Command(name = "remove", mixinStandardHelpOptions = true, description = "Removes a ban.")
   int remove(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "ID", description = "ID of the ban.") String id)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call("DELETE", ApiClient.path("/api/v1/bans/{}", Map.of(), id), null);
-          asked.say("removed");
+          apiOptions.say("removed");
         });
   }
 }

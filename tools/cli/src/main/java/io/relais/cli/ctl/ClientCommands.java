@@ -94,12 +94,12 @@ final class ClientCommands {
 
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows one client.")
     int show(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
-            asked.print(api.call("GET", ApiClient.path(ONE, Map.of(), clientId), null));
+            apiOptions.print(api.call("GET", ApiClient.path(ONE, Map.of(), clientId), null));
           });
     }
 
@@ -108,18 +108,18 @@ final class ClientCommands {
         mixinStandardHelpOptions = true,
         description = "Disconnects a client.")
     int disconnect(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--session",
                 description = "Also remove its session, with subscriptions and queued messages.")
             boolean session,
         @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, Object> query = session ? Map.of("session", true) : Map.of();
             api.call("DELETE", ApiClient.path(ONE, query, clientId), null);
-            asked.say(session ? "disconnected, and removed the session" : "disconnected");
+            apiOptions.say(session ? "disconnected, and removed the session" : "disconnected");
           });
     }
 
@@ -128,18 +128,18 @@ final class ClientCommands {
         mixinStandardHelpOptions = true,
         description = "Removes a client's subscription. The client is not notified.")
     int unsubscribe(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId,
         @Parameters(
                 paramLabel = "FILTER",
                 description = "Topic filter, as 'subscriptions' lists it.")
             String filter)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, String> query = Map.of("filter", filter);
             api.call("DELETE", ApiClient.path(ONE + "/subscriptions", query, clientId), null);
-            asked.say("unsubscribed");
+            apiOptions.say("unsubscribed");
           });
     }
 
@@ -148,14 +148,14 @@ final class ClientCommands {
         mixinStandardHelpOptions = true,
         description = "Lists the queued messages of a client.")
     int queue(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Mixin Limit limit,
         @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             String path = ApiClient.path(ONE + "/queue", Map.of(), clientId);
-            asked.print(
+            apiOptions.print(
                 Lists.first(api, path, Map.of(), limit.most),
                 "sequence",
                 "topic",
@@ -170,14 +170,14 @@ final class ClientCommands {
         mixinStandardHelpOptions = true,
         description = "Lists messages that were sent to a client and are not acknowledged yet.")
     int inFlight(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Mixin Limit limit,
         @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             String path = ApiClient.path(ONE + "/in-flight", Map.of(), clientId);
-            asked.print(
+            apiOptions.print(
                 Lists.first(api, path, Map.of(), limit.most),
                 "sequence",
                 "packetId",

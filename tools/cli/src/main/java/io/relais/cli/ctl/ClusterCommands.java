@@ -45,8 +45,8 @@ final class ClusterCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description =
           "Lists the cluster's nodes, showing the leader and any that are down or lagging.")
-  int status(@Mixin ApiOptions asked) throws IOException {
-    return NodeCommands.list(asked);
+  int status(@Mixin ApiOptions apiOptions) throws IOException {
+    return NodeCommands.list(apiOptions);
   }
 
   @Command(
@@ -54,7 +54,7 @@ final class ClusterCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Allows a new node to join. Start it before or after this command.")
   int add(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(
               names = "--non-voting",
               description = "The node serves clients, but does not count toward the majority.")
@@ -68,9 +68,9 @@ final class ClusterCommands implements Callable<Integer> {
                   "Address at which other nodes reach the new node. Optional with cluster.discovery.")
           @Nullable String address)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api ->
-            asked.tell(
+            apiOptions.tell(
                 api.call(
                     "POST",
                     "/api/v1/nodes",
@@ -84,13 +84,13 @@ final class ClusterCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Removes a node permanently. If it is running, it drains and stops.")
   int remove(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "NODE", description = "Node ID (node.id).") String node)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call("DELETE", ApiClient.path("/api/v1/nodes/{}", Map.of(), node), null);
-          asked.say("Removed " + node + ".");
+          apiOptions.say("Removed " + node + ".");
         },
         true);
   }
@@ -100,18 +100,18 @@ final class ClusterCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Moves a node's clients to the other nodes, and refuses new clients.")
   int drain(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(names = "--undo", description = "Let the node accept clients again.") boolean undo,
       @Parameters(paramLabel = "NODE", description = "Node ID (node.id).") String node)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call(
               undo ? "DELETE" : "PUT",
               ApiClient.path("/api/v1/nodes/{}/drain", Map.of(), node),
               null);
           // A node that has stepped aside still refuses clients after its drain has ended.
-          asked.say(undo ? "The drain of " + node + " has ended." : node + " is draining.");
+          apiOptions.say(undo ? "The drain of " + node + " has ended." : node + " is draining.");
         });
   }
 
@@ -120,7 +120,7 @@ final class ClusterCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Starts moving clients to nodes with fewer clients.")
   int rebalance(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(
               names = "--per-second",
               paramLabel = "N",
@@ -139,24 +139,24 @@ final class ClusterCommands implements Callable<Integer> {
       @Option(names = "--stop", description = "Stop rebalancing.") boolean stop)
       throws IOException {
     if (status && stop) {
-      throw asked.wrong("give --status or --stop, not both");
+      throw apiOptions.wrong("give --status or --stop, not both");
     }
     String path = "/api/v1/cluster/rebalance";
-    return asked.run(
+    return apiOptions.run(
         api -> {
           if (stop) {
             api.call("DELETE", path, null);
           }
-          JsonNode answer =
+          JsonNode response =
               stop || status
                   ? api.call("GET", path, null, JsonNode.class)
                   : api.call("POST", path + "?perSecond=" + perSecond, null, JsonNode.class);
-          while (waits && answer.get("running").booleanValue()) {
+          while (waits && response.get("running").booleanValue()) {
             pause();
-            answer = api.call("GET", path, null, JsonNode.class);
+            response = api.call("GET", path, null, JsonNode.class);
           }
-          Rebalance last = Json.MAPPER.treeToValue(answer, Rebalance.class);
-          asked.tell(answer, describe(last));
+          Rebalance last = Json.MAPPER.treeToValue(response, Rebalance.class);
+          apiOptions.tell(response, describe(last));
           if (!stop && (last.lost() != null || (waits && last.problem() != null))) {
             throw new IOException("The rebalancing has failed");
           }
@@ -191,18 +191,18 @@ final class ClusterCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Makes another node the leader.")
   int transfer(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(
               arity = "0..1",
               paramLabel = "NODE",
               description = "The new leader. Default: any other node that is ready.")
           @Nullable String node)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode leader =
               api.call("POST", "/api/v1/cluster/transfer", new Leader(node), JsonNode.class);
-          asked.tell(leader, leader.get("node").stringValue() + " leads the cluster.");
+          apiOptions.tell(leader, leader.get("node").stringValue() + " leads the cluster.");
         });
   }
 
@@ -210,11 +210,11 @@ final class ClusterCommands implements Callable<Integer> {
       name = "finalize",
       mixinStandardHelpOptions = true,
       description = "Finishes an upgrade and enables its new features. You cannot undo this.")
-  int finalizeUpgrade(@Mixin ApiOptions asked) throws IOException {
-    return asked.run(
+  int finalizeUpgrade(@Mixin ApiOptions apiOptions) throws IOException {
+    return apiOptions.run(
         api -> {
           api.call("PUT", "/api/v1/cluster/finalize", null);
-          asked.say(
+          apiOptions.say(
               "The upgrade is finalized. The cluster uses the newest format of this version.");
         });
   }

@@ -60,7 +60,7 @@ final class ConfigurationCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Lists every setting with its value, and where the value comes from.")
   int show(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(names = "--changed", description = "Only settings that differ from the default.")
           boolean changed,
       @Parameters(
@@ -69,16 +69,17 @@ final class ConfigurationCommands implements Callable<Integer> {
               description = "Only settings whose names begin with this prefix.")
           @Nullable String prefix)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           ArrayNode keys = Json.MAPPER.createArrayNode();
           for (JsonNode key : Lists.all(api, PATH, Map.of())) {
-            boolean wanted = prefix == null || key.get("key").stringValue().startsWith(prefix);
-            if (wanted && !(changed && key.get("origin").stringValue().equals("default"))) {
+            boolean matchesPrefix =
+                prefix == null || key.get("key").stringValue().startsWith(prefix);
+            if (matchesPrefix && !(changed && key.get("origin").stringValue().equals("default"))) {
               keys.add(key);
             }
           }
-          asked.print(keys, "key", "value", "pending", "effect", "origin", "where");
+          apiOptions.print(keys, "key", "value", "pending", "effect", "origin", "where");
         });
   }
 
@@ -90,7 +91,7 @@ final class ConfigurationCommands implements Callable<Integer> {
         "You cannot change settings that are defined in the configuration file."
       })
   int set(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin DryRun dryRun,
       @Mixin AllowOrphans orphans,
       @Parameters(
@@ -105,22 +106,23 @@ final class ConfigurationCommands implements Callable<Integer> {
     for (String assignment : assignments) {
       int equals = assignment.indexOf('=');
       if (equals < 1) {
-        throw asked.wrong(
+        throw apiOptions.wrong(
             "'" + assignment + "' is not of the form KEY=VALUE, like limits.queue-messages=5000");
       }
-      changes.put(assignment.substring(0, equals), value(asked, assignment.substring(equals + 1)));
+      changes.put(
+          assignment.substring(0, equals), value(apiOptions, assignment.substring(equals + 1)));
     }
-    return change(asked, dryRun, orphans, changes);
+    return change(apiOptions, dryRun, orphans, changes);
   }
 
-  private static JsonNode value(ApiOptions asked, String text) {
+  private static JsonNode value(ApiOptions apiOptions, String text) {
     if (!text.startsWith("[") && !text.startsWith("{")) {
       return new StringNode(text);
     }
     try {
       return Json.MAPPER.readTree(text);
     } catch (JacksonException e) {
-      throw asked.wrong("'" + text + "' is not valid JSON: " + e.getOriginalMessage());
+      throw apiOptions.wrong("'" + text + "' is not valid JSON: " + e.getOriginalMessage());
     }
   }
 
@@ -129,7 +131,7 @@ final class ConfigurationCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Resets settings to their defaults.")
   int unset(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin DryRun dryRun,
       @Mixin AllowOrphans orphans,
       @Parameters(
@@ -140,16 +142,16 @@ final class ConfigurationCommands implements Callable<Integer> {
       throws IOException {
     Map<String, JsonNode> changes = new LinkedHashMap<>();
     keys.forEach(key -> changes.put(key, NullNode.getInstance()));
-    return change(asked, dryRun, orphans, changes);
+    return change(apiOptions, dryRun, orphans, changes);
   }
 
   static int change(
-      ApiOptions asked, DryRun dryRun, AllowOrphans orphans, Map<String, JsonNode> changes)
+      ApiOptions apiOptions, DryRun dryRun, AllowOrphans orphans, Map<String, JsonNode> changes)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api ->
             print(
-                asked,
+                apiOptions,
                 api,
                 dryRun.only,
                 api.call(
@@ -159,35 +161,35 @@ final class ConfigurationCommands implements Callable<Integer> {
                     JsonNode.class)));
   }
 
-  private static void print(ApiOptions asked, ApiClient api, boolean dryRun, JsonNode result) {
-    printChanges(asked, dryRun, result);
-    result.path("warnings").forEach(warning -> asked.warn(warning.asString()));
+  private static void print(ApiOptions apiOptions, ApiClient api, boolean dryRun, JsonNode result) {
+    printChanges(apiOptions, dryRun, result);
+    result.path("warnings").forEach(warning -> apiOptions.warn(warning.asString()));
     if (!dryRun
         && result
             .get("changes")
             .valueStream()
             .anyMatch(change -> change.get("key").asString().startsWith("telemetry"))) {
-      RetentionWarnings.print(asked, api);
+      RetentionWarnings.print(apiOptions, api);
     }
   }
 
-  private static void printChanges(ApiOptions asked, boolean dryRun, JsonNode result) {
-    if (asked.json) {
-      asked.print(result);
+  private static void printChanges(ApiOptions apiOptions, boolean dryRun, JsonNode result) {
+    if (apiOptions.json) {
+      apiOptions.print(result);
       return;
     }
     if (result.get("changes").isEmpty()) {
-      asked.say("There is nothing to change.");
+      apiOptions.say("There is nothing to change.");
       return;
     }
-    asked.print(result.get("changes"), "key", "before", "after", "effect");
+    apiOptions.print(result.get("changes"), "key", "before", "after", "effect");
     if (!result.get("restart").isEmpty()) {
-      asked.say("Changes marked 'restart' apply when the node restarts.");
+      apiOptions.say("Changes marked 'restart' apply when the node restarts.");
     }
     if (!result.get("revision").isNull()) {
-      asked.say("This is revision " + result.get("revision").asString() + ".");
+      apiOptions.say("This is revision " + result.get("revision").asString() + ".");
     } else if (dryRun) {
-      asked.say("Nothing was changed.");
+      apiOptions.say("Nothing was changed.");
     }
   }
 
@@ -195,11 +197,11 @@ final class ConfigurationCommands implements Callable<Integer> {
       name = "diff",
       mixinStandardHelpOptions = true,
       description = "Shows what would change if the node reloaded its configuration file.")
-  int diff(@Mixin ApiOptions asked, @Mixin AllowOrphans orphans) throws IOException {
-    return asked.run(
+  int diff(@Mixin ApiOptions apiOptions, @Mixin AllowOrphans orphans) throws IOException {
+    return apiOptions.run(
         api ->
             print(
-                asked,
+                apiOptions,
                 api,
                 true,
                 api.call(
@@ -216,11 +218,11 @@ final class ConfigurationCommands implements Callable<Integer> {
         "Reads the configuration file again and applies the changes, like SIGHUP.",
         "If the file contains an error, nothing changes."
       })
-  int reload(@Mixin ApiOptions asked, @Mixin AllowOrphans orphans) throws IOException {
-    return asked.run(
+  int reload(@Mixin ApiOptions apiOptions, @Mixin AllowOrphans orphans) throws IOException {
+    return apiOptions.run(
         api ->
             print(
-                asked,
+                apiOptions,
                 api,
                 false,
                 api.call(
@@ -235,20 +237,21 @@ final class ConfigurationCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Lists past changes with their authors, or shows one change.")
   int history(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(arity = "0..1", paramLabel = "REVISION", description = "Revision number.")
           @Nullable Long revision)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           if (revision == null) {
             ArrayNode all = Lists.all(api, PATH + "/revisions", Map.of());
-            if (!asked.json) {
-              all.forEach(one -> ((ObjectNode) one).put("changes", brief(one.get("changes"))));
+            if (!apiOptions.json) {
+              all.forEach(
+                  entry -> ((ObjectNode) entry).put("changes", brief(entry.get("changes"))));
             }
-            asked.print(all, "number", "at", "by", "reverted", "changes");
+            apiOptions.print(all, "number", "at", "by", "reverted", "changes");
           } else {
-            asked.print(
+            apiOptions.print(
                 api.call(
                     "GET",
                     ApiClient.path(PATH + "/revisions/{}", Map.of(), revision.toString()),
@@ -276,15 +279,15 @@ final class ConfigurationCommands implements Callable<Integer> {
       description =
           "Restores the configuration of an earlier revision. Revision 0 resets all changes.")
   int revert(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin DryRun dryRun,
       @Mixin AllowOrphans orphans,
       @Parameters(paramLabel = "REVISION", description = "Revision number.") long revision)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api ->
             print(
-                asked,
+                apiOptions,
                 api,
                 dryRun.only,
                 api.call(

@@ -17,14 +17,14 @@ final class CreatedKeys {
   boolean revokes;
 
   /// @param creator like `key:ID`
-  void remove(ApiOptions asked, ApiClient api, String path, String id, String creator)
+  void remove(ApiOptions apiOptions, ApiClient api, String path, String id, String creator)
       throws IOException {
-    List<String> created = list(asked, api, creator); // first, because a key can remove itself
+    List<String> created = list(apiOptions, api, creator); // first, because a key can remove itself
     api.call(
         "DELETE", ApiClient.path(path, revokes ? Map.of("revokeKeys", true) : Map.of(), id), null);
-    asked.say("removed");
+    apiOptions.say("removed");
     if (!created.isEmpty()) {
-      asked.warn(
+      apiOptions.warn(
           (revokes
                   ? "the API keys it created were also removed: %s"
                   : "the API keys it created still work: %s. To revoke a key and any keys created with it,"
@@ -33,7 +33,7 @@ final class CreatedKeys {
     }
   }
 
-  private static List<String> list(ApiOptions asked, ApiClient api, String creator)
+  private static List<String> list(ApiOptions apiOptions, ApiClient api, String creator)
       throws IOException {
     String path = ApiClient.path("/api/v1/keys", Map.of("createdBy", creator, "limit", 1_000));
     try {
@@ -43,7 +43,7 @@ final class CreatedKeys {
           .map(key -> key.get("name").asString() + " (" + key.get("id").asString() + ")")
           .toList();
     } catch (ApiFailure e) { // a key may lack keys:read
-      asked.warn("cannot list the API keys it created: " + e.getMessage());
+      apiOptions.warn("cannot list the API keys it created: " + e.getMessage());
       return List.of();
     }
   }

@@ -104,15 +104,15 @@ final class DeclarationCommands {
         if (errors == null || errors.isEmpty()) {
           throw e;
         }
-        errors.forEach(one -> options.warn(files.placeOf(one.field()) + " " + one.message()));
+        errors.forEach(error -> options.warn(files.placeOf(error.field()) + " " + error.message()));
         throw new IOException("nothing was changed", e);
       }
     }
 
     private void show(Difference difference) {
-      for (Difference.Change one : difference.changes()) {
-        options.say(String.join(" ", one.action(), one.section(), one.name()).strip());
-        one.details().forEach(line -> options.say("    " + line));
+      for (Difference.Change change : difference.changes()) {
+        options.say(String.join(" ", change.action(), change.section(), change.name()).strip());
+        change.details().forEach(line -> options.say("    " + line));
       }
       difference.warnings().forEach(warning -> options.say("Warning: " + warning));
       if (difference.adopted() > 0) {

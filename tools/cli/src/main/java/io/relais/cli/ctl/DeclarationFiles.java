@@ -61,8 +61,8 @@ final class DeclarationFiles {
     return field;
   }
 
-  private IOException wrong(String field, String why) {
-    return new IOException(placeOf(field) + " " + why);
+  private IOException wrong(String field, String problem) {
+    return new IOException(placeOf(field) + " " + problem);
   }
 
   private void readAll(Path path) throws IOException {
@@ -71,11 +71,13 @@ final class DeclarationFiles {
       return;
     }
     try (Stream<Path> files = Files.list(path)) {
-      for (Path one : files.sorted().toList()) {
-        String name = one.getFileName().toString();
+      for (Path child : files.sorted().toList()) {
+        String name = child.getFileName().toString();
         if (!name.startsWith(".")
-            && (Files.isDirectory(one) || !Files.exists(one) || name.matches("(?i).*\\.ya?ml"))) {
-          readAll(one);
+            && (Files.isDirectory(child)
+                || !Files.exists(child)
+                || name.matches("(?i).*\\.ya?ml"))) {
+          readAll(child);
         }
       }
     }

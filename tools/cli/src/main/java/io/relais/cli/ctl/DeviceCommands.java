@@ -60,20 +60,20 @@ final class DeviceCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Shows the connections, refusals and last values of a device.")
   int show(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           ObjectNode device =
               api.call("GET", ApiClient.path(ONE, Map.of(), clientId), null, ObjectNode.class);
-          if (asked.json) {
-            asked.print(device);
+          if (apiOptions.json) {
+            apiOptions.print(device);
             return;
           }
-          asked.print(device.deepCopy().retain("clientId", "state", "lastSeen", "duplicate"));
+          apiOptions.print(device.deepCopy().retain("clientId", "state", "lastSeen", "duplicate"));
           section(
-              asked,
+              apiOptions,
               "Last refused login",
               device.path("refusedLogin"),
               "time",
@@ -81,7 +81,7 @@ final class DeviceCommands implements Callable<Integer> {
               "reason",
               "detail");
           section(
-              asked,
+              apiOptions,
               "Last refused message or subscription",
               device.path("refusedMessage"),
               "time",
@@ -89,7 +89,7 @@ final class DeviceCommands implements Callable<Integer> {
               "reason",
               "detail");
           section(
-              asked,
+              apiOptions,
               "Connections",
               device.path("connections"),
               "connectedAt",
@@ -99,7 +99,7 @@ final class DeviceCommands implements Callable<Integer> {
               "username",
               "reason");
           section(
-              asked,
+              apiOptions,
               "Last values",
               device.path("values"),
               "time",
@@ -111,10 +111,11 @@ final class DeviceCommands implements Callable<Integer> {
         });
   }
 
-  private static void section(ApiOptions asked, String title, JsonNode rows, String... columns) {
+  private static void section(
+      ApiOptions apiOptions, String title, JsonNode rows, String... columns) {
     if (!rows.isEmpty()) {
-      asked.say("\n" + title + ":");
-      asked.print(rows.isArray() ? rows : Json.MAPPER.createArrayNode().add(rows), columns);
+      apiOptions.say("\n" + title + ":");
+      apiOptions.print(rows.isArray() ? rows : Json.MAPPER.createArrayNode().add(rows), columns);
     }
   }
 
@@ -123,13 +124,13 @@ final class DeviceCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Clears a device's recorded activity. Its connection and session are kept.")
   int forget(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "CLIENT", description = "Client ID.") String clientId)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call("DELETE", ApiClient.path(ONE, Map.of(), clientId), null);
-          asked.say("forgotten");
+          apiOptions.say("forgotten");
         });
   }
 }

@@ -64,7 +64,8 @@ final class DropCommands implements Callable<Integer> {
       name = "reasons",
       mixinStandardHelpOptions = true,
       description = "Counts dropped messages by reason.")
-  int reasons(@Mixin ApiOptions asked) throws IOException {
-    return asked.list("/api/v1/drops/reasons", Map.of(), Lists.ALL, "reason", "count", "recorded");
+  int reasons(@Mixin ApiOptions apiOptions) throws IOException {
+    return apiOptions.list(
+        "/api/v1/drops/reasons", Map.of(), Lists.ALL, "reason", "count", "recorded");
   }
 }

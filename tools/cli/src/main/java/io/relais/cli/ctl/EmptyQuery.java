@@ -17,7 +17,7 @@ final class EmptyQuery {
   static String reason(ApiClient api, String measurement, String field, HistoryCommands.Tags tags)
       throws IOException {
     JsonNode all = Lists.all(api, HistoryCommands.PATH + "measurements", Map.of());
-    List<String> names = texts(all.valueStream().map(one -> one.get("name")));
+    List<String> names = texts(all.valueStream().map(item -> item.get("name")));
     if (!names.contains(measurement)) {
       return lacks("the history", "measurement", measurement, names);
     }
@@ -45,7 +45,7 @@ final class EmptyQuery {
     return nodes.map(JsonNode::asString).distinct().toList();
   }
 
-  private static String lacks(String owner, String kind, String wanted, List<String> known) {
+  private static String lacks(String owner, String kind, String requested, List<String> known) {
     // Devices choose these names, and must not control the terminal.
     String listed =
         known.stream().limit(NAMES_MAX).collect(Collectors.joining(", ")).replaceAll("\\p{C}", "?");
@@ -53,7 +53,7 @@ final class EmptyQuery {
         .formatted(
             owner,
             kind,
-            wanted,
+            requested,
             known.isEmpty() ? "none" : listed,
             known.size() > NAMES_MAX ? " and more" : "");
   }

@@ -44,7 +44,7 @@ final class ExplainCommands {
         mixinStandardHelpOptions = true,
         description = "Explains who would receive a message, and who would not.")
     int publish(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = {"-t", "--topic"},
                 required = true,
@@ -62,14 +62,14 @@ final class ExplainCommands {
                 description = "Treat the message as retained.")
             boolean retain)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, @Nullable Object> body = new HashMap<>();
             body.put("topic", topic);
             subject.addTo(body);
             body.put("qos", qos);
             body.put("retain", retain);
-            asked.explain(api.call("POST", "/api/v1/explain/publish", body, JsonNode.class));
+            apiOptions.explain(api.call("POST", "/api/v1/explain/publish", body, JsonNode.class));
           });
     }
 
@@ -78,7 +78,7 @@ final class ExplainCommands {
         mixinStandardHelpOptions = true,
         description = "Explains whether a client could subscribe.")
     int subscribe(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = {"-t", "--filter"},
                 required = true,
@@ -92,13 +92,13 @@ final class ExplainCommands {
                 description = "0, 1 or 2. Default: 0.")
             int qos)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, @Nullable Object> body = new HashMap<>();
             body.put("filter", filter);
             subject.addTo(body);
             body.put("qos", qos);
-            asked.explain(api.call("POST", "/api/v1/explain/subscribe", body, JsonNode.class));
+            apiOptions.explain(api.call("POST", "/api/v1/explain/subscribe", body, JsonNode.class));
           });
     }
 
@@ -107,7 +107,7 @@ final class ExplainCommands {
         mixinStandardHelpOptions = true,
         description = "Explains whether a client could connect.")
     int connect(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--client",
                 paramLabel = "CLIENT",
@@ -126,14 +126,14 @@ final class ExplainCommands {
                 description = "Name of the listener. Default: the first one.")
             @Nullable String listener)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, @Nullable Object> body = new HashMap<>();
             body.put("clientId", client);
             body.put("username", username);
             body.put("address", address);
             body.put("listener", listener);
-            asked.explain(api.call("POST", "/api/v1/explain/connect", body, JsonNode.class));
+            apiOptions.explain(api.call("POST", "/api/v1/explain/connect", body, JsonNode.class));
           });
     }
 
@@ -142,7 +142,7 @@ final class ExplainCommands {
         mixinStandardHelpOptions = true,
         description = "Lists recent messages and what happened to them, newest first.")
     int messages(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--client",
                 paramLabel = "CLIENT",
@@ -169,7 +169,7 @@ final class ExplainCommands {
       query.put("clientId", client);
       query.put("topic", topic);
       query.put("outcome", outcome);
-      return asked.list(
+      return apiOptions.list(
           "/api/v1/explain/messages",
           query,
           limit,
@@ -188,16 +188,16 @@ final class ExplainCommands {
         mixinStandardHelpOptions = true,
         description = "Explains what happened to one recent message.")
     int message(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(
                 paramLabel = "ID",
                 description = "ID of the message, as 'explain messages' lists it.")
             String id)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             String path = ApiClient.path("/api/v1/explain/messages/{}", Map.of(), id);
-            asked.explain(api.call("GET", path, null, JsonNode.class));
+            apiOptions.explain(api.call("GET", path, null, JsonNode.class));
           });
     }
   }

@@ -53,8 +53,8 @@ final class GenerateUsers implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     String path = ApiClient.path("/api/v1/users/generate", orphans.addTo(Map.of()));
-    var wanted = new UsersToGenerate(usernames(), groups, replace);
-    int code = options.run(api -> print(api.call("POST", path, wanted, GeneratedUsers.class)));
+    var request = new UsersToGenerate(usernames(), groups, replace);
+    int code = options.run(api -> print(api.call("POST", path, request, GeneratedUsers.class)));
     return code == 0 && anyRefused ? 1 : code;
   }
 
@@ -76,15 +76,17 @@ final class GenerateUsers implements Callable<Integer> {
         .toList();
   }
 
-  private void print(GeneratedUsers made) {
-    anyRefused = !made.refusals().isEmpty();
+  private void print(GeneratedUsers generated) {
+    anyRefused = !generated.refusals().isEmpty();
     if (options.json) {
-      options.print(Json.MAPPER.valueToTree(made));
+      options.print(Json.MAPPER.valueToTree(generated));
       return;
     }
     options.say("username,password");
-    made.users().forEach(user -> options.say(cell(user.username()) + "," + user.password()));
-    made.refusals().forEach(one -> options.warn(one.username() + ": " + one.reason()));
+    generated.users().forEach(user -> options.say(cell(user.username()) + "," + user.password()));
+    generated
+        .refusals()
+        .forEach(refusal -> options.warn(refusal.username() + ": " + refusal.reason()));
   }
 
   private static String cell(String text) {

@@ -134,8 +134,8 @@ final class HistoryCommands implements Callable<Integer> {
       name = "measurements",
       mixinStandardHelpOptions = true,
       description = "Lists measurements with their tags and fields.")
-  int measurements(@Mixin ApiOptions asked) throws IOException {
-    return asked.list(
+  int measurements(@Mixin ApiOptions apiOptions) throws IOException {
+    return apiOptions.list(
         PATH + "measurements",
         Map.of(),
         Lists.ALL,
@@ -148,13 +148,13 @@ final class HistoryCommands implements Callable<Integer> {
 
   @Command(name = "series", mixinStandardHelpOptions = true, description = "Lists series.")
   int series(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin Tags tags,
       @Mixin Limit limit,
       @Parameters(paramLabel = "MEASUREMENT", description = "Default: all.", arity = "0..1")
           @Nullable String measurement)
       throws IOException {
-    return asked.list(
+    return apiOptions.list(
         tags.addTo(PATH + "series"), of(measurement), limit.most, "measurement", "tags", "fields");
   }
 
@@ -163,13 +163,13 @@ final class HistoryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Shows the newest value of each field.")
   int latest(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin Tags tags,
       @Mixin Limit limit,
       @Parameters(paramLabel = "MEASUREMENT", description = "Default: all.", arity = "0..1")
           @Nullable String measurement)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           Lists.First first =
               Lists.first(api, tags.addTo(PATH + "latest"), of(measurement), limit.most);
@@ -179,10 +179,15 @@ final class HistoryCommands implements Callable<Integer> {
               rows.addObject().setAll((ObjectNode) series).setAll((ObjectNode) value);
             }
           }
-          asked.print(
-              asked.json ? first.items() : rows, "measurement", "field", "value", "time", "tags");
+          apiOptions.print(
+              apiOptions.json ? first.items() : rows,
+              "measurement",
+              "field",
+              "value",
+              "time",
+              "tags");
           if (first.more()) {
-            asked.warn(
+            apiOptions.warn(
                 "only the first %d series are shown; use -n N to see up to N"
                     .formatted(limit.most));
           }
@@ -194,14 +199,14 @@ final class HistoryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Shows the values of a field over time.")
   int query(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin Tags tags,
       @Mixin Range range,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement,
       @Parameters(paramLabel = "FIELD", description = "Name of the field.") String field)
       throws IOException {
     String path = tags.addTo(ApiClient.path(PATH + "query", range.query(measurement, field)));
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode curves = api.call("GET", path, null, JsonNode.class);
           ArrayNode rows = Json.MAPPER.createArrayNode();
@@ -213,22 +218,22 @@ final class HistoryCommands implements Callable<Integer> {
                   .set("tags", series.get("tags"));
             }
           }
-          asked.print(asked.json ? curves : rows, "time", "value", "tags");
+          apiOptions.print(apiOptions.json ? curves : rows, "time", "value", "tags");
           if (rows.isEmpty()) {
-            asked.warn(EmptyQuery.reason(api, measurement, field, tags));
+            apiOptions.warn(EmptyQuery.reason(api, measurement, field, tags));
           }
           if (curves
               .get("series")
               .valueStream()
               .flatMap(series -> series.get("points").valueStream())
               .anyMatch(point -> point.path(2).asBoolean(false))) {
-            asked.warn("some changes are omitted; choose a shorter --step to see them");
+            apiOptions.warn("some changes are omitted; choose a shorter --step to see them");
           }
           if (curves.get("truncated").booleanValue()) {
-            asked.warn("there are more values; choose fewer series or a shorter time range");
+            apiOptions.warn("there are more values; choose fewer series or a shorter time range");
           }
           for (JsonNode gap : curves.get("gaps")) {
-            asked.warn(
+            apiOptions.warn(
                 "this node has missed messages from %s to %s"
                     .formatted(gap.get("from").asString(), gap.get("to").asString()));
           }
@@ -240,7 +245,7 @@ final class HistoryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Runs one SELECT statement. Each measurement is a table.")
   int sql(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(
               names = {"-o", "--output"},
               paramLabel = "FILE",
@@ -258,18 +263,18 @@ final class HistoryCommands implements Callable<Integer> {
           String sql)
       throws IOException {
     if (output != null) {
-      return download(asked, PATH + "sql/export", new SqlQuery(sql), output, raw, parquet);
+      return download(apiOptions, PATH + "sql/export", new SqlQuery(sql), output, raw, parquet);
     }
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode result = api.call("POST", PATH + "sql", new SqlQuery(sql), JsonNode.class);
-          if (asked.json) {
-            asked.print(result);
+          if (apiOptions.json) {
+            apiOptions.print(result);
           } else {
             Table.printRows(spec.commandLine().getOut(), result.get("columns"), result.get("rows"));
           }
           if (result.get("truncated").booleanValue()) {
-            asked.warn("there are more rows; use -o FILE to export them");
+            apiOptions.warn("there are more rows; use -o FILE to export them");
           }
         });
   }
@@ -279,7 +284,7 @@ final class HistoryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Writes values to a CSV or Parquet file.")
   int export(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin Tags tags,
       @Mixin Range range,
       @Option(
@@ -311,11 +316,11 @@ final class HistoryCommands implements Callable<Integer> {
     Map<String, @Nullable Object> query = range.query(measurement, field);
     query.put("localTime", localTime ? true : null);
     return download(
-        asked, tags.addTo(ApiClient.path(PATH + "export", query)), null, output, raw, parquet);
+        apiOptions, tags.addTo(ApiClient.path(PATH + "export", query)), null, output, raw, parquet);
   }
 
   private static int download(
-      ApiOptions asked,
+      ApiOptions apiOptions,
       String path,
       @Nullable SqlQuery body,
       Path output,
@@ -327,11 +332,11 @@ final class HistoryCommands implements Callable<Integer> {
         && !FileArguments.isStream(output)
         && !name.endsWith(".csv")
         && !name.endsWith(".parquet")) {
-      throw asked.wrong("--output is '" + output + "'; the name must end in .csv or .parquet");
+      throw apiOptions.wrong("--output is '" + output + "'; the name must end in .csv or .parquet");
     }
     String ending = parquet || name.endsWith(".parquet") ? "parquet" : "csv";
     var format = raw ? Map.of("format", ending, "raw", "true") : Map.of("format", ending);
-    return asked.run(
+    return apiOptions.run(
         api -> {
           FileArguments.write(
               output,
@@ -339,7 +344,7 @@ final class HistoryCommands implements Callable<Integer> {
                   api.downloadTo(
                       body == null ? "GET" : "POST", ApiClient.path(path, format), body, out));
           if (!FileArguments.isStream(output)) {
-            asked.say("Wrote " + output);
+            apiOptions.say("Wrote " + output);
           }
         });
   }
@@ -351,7 +356,7 @@ final class HistoryCommands implements Callable<Integer> {
           "Imports a CSV, Parquet, JSON or line protocol file into a rule's history, and shows how it is"
               + " parsed.")
   int importFile(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(
               names = "--tag",
               paramLabel = "NAME[:VALUE]",
@@ -400,7 +405,7 @@ final class HistoryCommands implements Callable<Integer> {
           Path file)
       throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw asked.wrong("'" + file + "' is not a file");
+      throw apiOptions.wrong("'" + file + "' is not a file");
     }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("timeColumn", column);
@@ -411,30 +416,30 @@ final class HistoryCommands implements Callable<Integer> {
     query.put("replace", replace ? true : null);
     var tags = new Tags();
     tags.tags.addAll(requireNonNullElse(named, List.of()));
-    return asked.run(
+    return apiOptions.run(
         api -> {
           if (Files.size(file) > 256 << 20 && !isDatabase(api, measurement)) {
-            throw asked.wrong(
+            throw apiOptions.wrong(
                 "'" + file + "' is not a file of up to 256 MiB; only a database takes larger ones");
           }
           String path = tags.addTo(ApiClient.path(PATH + "import", query));
           for (String text : requireNonNullElse(texts, List.<String>of())) {
             path = ApiClient.path(path, Map.of("text", text));
           }
-          if (dryRun || !asked.json) {
+          if (dryRun || !apiOptions.json) {
             try {
               JsonNode preview = api.upload("POST", path + "&dryRun=true", file);
               ImportPreview.lines(preview.path("reading"))
-                  .forEach(dryRun ? asked::say : asked::warn);
+                  .forEach(dryRun ? apiOptions::say : apiOptions::warn);
               if (dryRun) {
-                asked.tell(preview, "Would import " + ImportPreview.counts(preview));
+                apiOptions.tell(preview, "Would import " + ImportPreview.counts(preview));
                 return;
               }
             } catch (ApiFailure e) {
               if (dryRun || !String.valueOf(e.getMessage()).contains("dryRun")) {
                 throw e;
               }
-              asked.warn("this node is too old to show how it reads the file");
+              apiOptions.warn("this node is too old to show how it reads the file");
             }
           }
           JsonNode result = api.upload("POST", path, file);
@@ -443,7 +448,7 @@ final class HistoryCommands implements Callable<Integer> {
                 "The history has rejected %s of %s points, wholly or in part; 'relais ctl sinks' says why"
                     .formatted(result.get("rejected"), result.get("points")));
           }
-          asked.tell(result, "Imported " + ImportPreview.counts(result));
+          apiOptions.tell(result, "Imported " + ImportPreview.counts(result));
         });
   }
 
@@ -493,32 +498,32 @@ final class HistoryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Deletes a time range, series, or a whole measurement. You cannot undo this.")
   int delete(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin Tags tags,
       @Mixin DeletedRange range,
       @Option(names = "--all", description = "Delete all series of the measurement.") boolean all,
       @Parameters(paramLabel = "MEASUREMENT", description = "Name of the rule.") String measurement)
       throws IOException {
     if (range.isGiven() && !(all && !tags.tags.isEmpty())) {
-      return deleteRange(asked, tags, range, measurement);
+      return deleteRange(apiOptions, tags, range, measurement);
     }
     if (all != tags.tags.isEmpty()) {
-      throw asked.wrong("Use either --tag or --all");
+      throw apiOptions.wrong("Use either --tag or --all");
     }
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call(
               "DELETE",
               tags.addTo(ApiClient.path(PATH + "measurements/{}", Map.of(), measurement)),
               null);
-          asked.say("deleted");
+          apiOptions.say("deleted");
         });
   }
 
   private static int deleteRange(
-      ApiOptions asked, Tags tags, DeletedRange range, String measurement) throws IOException {
+      ApiOptions apiOptions, Tags tags, DeletedRange range, String measurement) throws IOException {
     if (range.from == null || range.to == null) {
-      throw asked.wrong("A time range needs both --from and --to");
+      throw apiOptions.wrong("A time range needs both --from and --to");
     }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("field", range.field);
@@ -526,7 +531,7 @@ final class HistoryCommands implements Callable<Integer> {
     query.put("to", range.to);
     query.put("timeZone", range.timeZone);
     query.put("dryRun", range.dryRun ? true : null);
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode result =
               api.call(
@@ -535,7 +540,7 @@ final class HistoryCommands implements Callable<Integer> {
                   null,
                   JsonNode.class);
           long summaries = result.get("summaries").longValue();
-          asked.tell(
+          apiOptions.tell(
               result,
               "%s %s%s from %s to %s%s"
                   .formatted(
@@ -559,8 +564,8 @@ final class HistoryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description =
           "Lists data that is about to be deleted because of a shorter retention or a clock jump.")
-  int pending(@Mixin ApiOptions asked) throws IOException {
-    return asked.list(
+  int pending(@Mixin ApiOptions apiOptions) throws IOException {
+    return apiOptions.list(
         RetentionWarnings.PATH,
         Map.of(),
         Lists.ALL,
@@ -578,7 +583,7 @@ final class HistoryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Runs pending deletions now. You cannot undo this.")
   int expire(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(
               names = "--all",
               description = "Apply the shorter retention periods of all measurements.")
@@ -594,15 +599,15 @@ final class HistoryCommands implements Callable<Integer> {
           @Nullable String measurement)
       throws IOException {
     if (Stream.of(measurement != null, all, trustsClock).filter(isGiven -> isGiven).count() != 1) {
-      throw asked.wrong("Give exactly one of MEASUREMENT, --all and --trust-clock");
+      throw apiOptions.wrong("Give exactly one of MEASUREMENT, --all and --trust-clock");
     }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("all", all ? true : null);
     query.put("trustClock", trustsClock ? true : null);
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call("POST", ApiClient.path(PATH + "expire", query), null);
-          asked.say("Expired history data is now being deleted in the background");
+          apiOptions.say("Expired history data is now being deleted in the background");
         });
   }
 

@@ -170,7 +170,7 @@ final class InfluxDbCommands implements Callable<Integer> {
   }
 
   private static void compare(
-      ApiOptions options, Source source, InfluxDatabase original, ApiClient api, String ownName)
+      ApiOptions options, Source source, InfluxDatabase original, ApiClient api, String relaisName)
       throws IOException {
     ArrayNode counts = Json.MAPPER.createArrayNode();
     long total = 0;
@@ -178,7 +178,7 @@ final class InfluxDbCommands implements Callable<Integer> {
     for (String measurement : original.measurements()) {
       source.report("Counting " + measurement);
       InfluxDatabase.Count expected = original.count(measurement);
-      long actual = count(api, ownName, measurement, expected.newestNanos());
+      long actual = count(api, relaisName, measurement, expected.newestNanos());
       counts
           .addObject()
           .put("measurement", measurement)

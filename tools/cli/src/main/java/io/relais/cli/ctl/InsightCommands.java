@@ -57,11 +57,11 @@ final class InsightCommands {
         name = "clear",
         mixinStandardHelpOptions = true,
         description = "Clears the list of slow subscribers.")
-    int clear(@Mixin ApiOptions asked) throws IOException {
-      return asked.run(
+    int clear(@Mixin ApiOptions apiOptions) throws IOException {
+      return apiOptions.run(
           api -> {
             api.call("DELETE", SLOW, null);
-            asked.say("cleared");
+            apiOptions.say("cleared");
           });
     }
   }
@@ -94,14 +94,14 @@ final class InsightCommands {
         mixinStandardHelpOptions = true,
         description = "Starts counting the messages that match a topic filter.")
     int add(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "FILTER", description = "A topic or topic filter.") String filter)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
-            JsonNode made =
+            JsonNode created =
                 api.call("POST", COUNTS, new TopicMetricsRequest(filter), JsonNode.class);
-            asked.tell(made, "counting from now on");
+            apiOptions.tell(created, "counting from now on");
           });
     }
 
@@ -110,14 +110,14 @@ final class InsightCommands {
         mixinStandardHelpOptions = true,
         description = "Stops counting messages for a topic filter.")
     int remove(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "FILTER", description = "Topic filter, as you added it.")
             String filter)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path(COUNTS + "/{}", Map.of(), filter), null);
-            asked.say("removed");
+            apiOptions.say("removed");
           });
     }
   }
@@ -172,13 +172,13 @@ final class InsightCommands {
         mixinStandardHelpOptions = true,
         description = "Removes a delayed message, so that it is not published.")
     int remove(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "ID", description = "ID of the message.") String id)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path("/api/v1/delayed/{}", Map.of(), id), null);
-            asked.say("removed");
+            apiOptions.say("removed");
           });
     }
   }
@@ -250,7 +250,7 @@ final class InsightCommands {
         mixinStandardHelpOptions = true,
         description = "Lists active and past alarms, newest first.")
     int history(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = {"-n", "--limit"},
                 paramLabel = "N",
@@ -258,7 +258,7 @@ final class InsightCommands {
                 description = "Maximum number of alarms. Default: ${DEFAULT-VALUE}.")
             int limit)
         throws IOException {
-      return asked.list(
+      return apiOptions.list(
           "/api/v1/alarms/history",
           Map.of(),
           limit,

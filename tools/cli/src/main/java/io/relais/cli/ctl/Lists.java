@@ -27,17 +27,17 @@ final class Lists {
 
   /// The first items.
   static First first(
-      ApiClient api, String path, Map<String, ? extends @Nullable Object> query, int most)
+      ApiClient api, String path, Map<String, ? extends @Nullable Object> query, int maxItems)
       throws IOException {
     ArrayNode items = Json.MAPPER.createArrayNode();
-    Map<String, @Nullable Object> with = new LinkedHashMap<>(query);
+    Map<String, @Nullable Object> pageQuery = new LinkedHashMap<>(query);
     do {
-      with.put("limit", Math.min(PAGE, most - items.size()));
-      JsonNode page = api.call("GET", ApiClient.path(path, with), null, JsonNode.class);
+      pageQuery.put("limit", Math.min(PAGE, maxItems - items.size()));
+      JsonNode page = api.call("GET", ApiClient.path(path, pageQuery), null, JsonNode.class);
       page.get("items").forEach(items::add);
       JsonNode next = page.get("next");
-      with.put("cursor", next == null || next.isNull() ? null : next.stringValue());
-    } while (with.get("cursor") != null && items.size() < most);
-    return new First(items, with.get("cursor") != null);
+      pageQuery.put("cursor", next == null || next.isNull() ? null : next.stringValue());
+    } while (pageQuery.get("cursor") != null && items.size() < maxItems);
+    return new First(items, pageQuery.get("cursor") != null);
   }
 }

@@ -122,18 +122,18 @@ final class MessageCommands {
         mixinStandardHelpOptions = true,
         description = "Removes the retained message of a topic, or all that match a filter.")
     int remove(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Option(
                 names = "--all",
                 description = "Treat the argument as a topic filter, for example 'plant/#'.")
             boolean all,
         @Parameters(paramLabel = "TOPIC", description = "Topic.") String topic)
         throws IOException {
-      return asked.run(
+      return apiOptions.run(
           api -> {
             Map<String, String> query = Map.of(all ? "filter" : "topic", topic);
             api.call("DELETE", ApiClient.path("/api/v1/retained", query), null);
-            asked.say("removed");
+            apiOptions.say("removed");
           });
     }
   }

@@ -41,7 +41,7 @@ final class QueueCommands {
         mixinStandardHelpOptions = true,
         description = "Deletes a queue with its messages, and disconnects its consumers.")
     int delete(
-        @Mixin ApiOptions asked,
+        @Mixin ApiOptions apiOptions,
         @Parameters(paramLabel = "NAME", description = "Name of the queue.") String name,
         @Option(
                 names = "--filter",
@@ -51,10 +51,10 @@ final class QueueCommands {
         throws IOException {
       Map<String, @Nullable Object> query = new HashMap<>();
       query.put("filter", filter);
-      return asked.run(
+      return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path("/api/v1/queues/{}", query, name), null);
-            asked.say("deleted");
+            apiOptions.say("deleted");
           });
     }
   }

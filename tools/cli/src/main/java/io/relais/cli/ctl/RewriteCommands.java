@@ -36,14 +36,14 @@ final class RewriteCommands implements Callable<Integer> {
       description =
           "Replaces all rules with those in a JSON file. Use the format that --json prints.")
   int set(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "FILE", description = "JSON array of rules.") Path file)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode rules = JsonFile.list(file);
           api.call("PUT", CALL, rules);
-          asked.say(rules.size() + " rules are in force");
+          apiOptions.say(rules.size() + " rules are in force");
         });
   }
 }

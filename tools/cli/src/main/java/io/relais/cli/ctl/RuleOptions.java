@@ -156,9 +156,9 @@ final class RuleOptions {
       description = "The rule as JSON, as 'show --json' prints it. Other options override it.")
   @Nullable Path file;
 
-  JsonNode json(ApiOptions asked) throws IOException {
+  JsonNode json(ApiOptions apiOptions) throws IOException {
     if (filter == null && database == null && file == null) {
-      throw asked.wrong("Add --filter, --database or --file");
+      throw apiOptions.wrong("Add --filter, --database or --file");
     }
     ObjectNode rule = file == null ? Json.MAPPER.createObjectNode() : JsonFile.object(file);
     override(rule, "filter", filter);
@@ -173,10 +173,12 @@ final class RuleOptions {
     override(rule, "condition", condition);
     override(rule, "proto", proto == null ? null : SavedText.lenient(Files.readAllBytes(proto)));
     override(rule, "schema", schema == null ? null : JsonFile.object(schema));
-    override(rule, "retentionSeconds", seconds(asked, "--retention", retention));
+    override(rule, "retentionSeconds", seconds(apiOptions, "--retention", retention));
     override(
-        rule, "summaryRetentionSeconds", seconds(asked, "--summary-retention", summaryRetention));
-    addRepublish(rule, asked);
+        rule,
+        "summaryRetentionSeconds",
+        seconds(apiOptions, "--summary-retention", summaryRetention));
+    addRepublish(rule, apiOptions);
     if (!fields.isEmpty()) {
       ArrayNode list = rule.putArray("fields");
       for (String field : fields) {
@@ -187,7 +189,7 @@ final class RuleOptions {
     return rule;
   }
 
-  private void addRepublish(ObjectNode rule, ApiOptions asked) {
+  private void addRepublish(ObjectNode rule, ApiOptions apiOptions) {
     ObjectNode given = Json.MAPPER.createObjectNode();
     override(given, "topic", topic);
     override(given, "split", split);
@@ -197,25 +199,26 @@ final class RuleOptions {
     override(given, "onChange", onChange);
     override(given, "qos", qos);
     override(given, "retain", retain);
-    override(given, "throttleSeconds", seconds(asked, "--throttle", throttle));
-    override(given, "expirySeconds", seconds(asked, "--expiry", expiry));
+    override(given, "throttleSeconds", seconds(apiOptions, "--throttle", throttle));
+    override(given, "expirySeconds", seconds(apiOptions, "--expiry", expiry));
     if (rule.path("republish") instanceof ObjectNode before) {
       before.setAll(given);
     } else if (topic != null) {
       rule.set("republish", given);
     } else if (!given.isEmpty()) {
-      throw asked.wrong("Add --republish TOPIC");
+      throw apiOptions.wrong("Add --republish TOPIC");
     }
     if (topic != null && file == null && to == null) {
       rule.putArray("to");
     }
   }
 
-  private static @Nullable Long seconds(ApiOptions asked, String option, @Nullable String time) {
+  private static @Nullable Long seconds(
+      ApiOptions apiOptions, String option, @Nullable String time) {
     if (time == null) {
       return null;
     }
-    return time.equals("never") ? NEVER_SECONDS : asked.duration(option, time).toSeconds();
+    return time.equals("never") ? NEVER_SECONDS : apiOptions.duration(option, time).toSeconds();
   }
 
   private static void override(ObjectNode rule, String field, @Nullable Object value) {

@@ -37,22 +37,22 @@ public final class RunningNode {
     return url != null;
   }
 
-  public void ask(CommandSpec command, Consumer<LoginTime> told, Consumer<String> warned)
+  public void ask(CommandSpec command, Consumer<LoginTime> onLoginTime, Consumer<String> onWarning)
       throws IOException {
-    var asked = new ApiOptions();
-    asked.command = command;
-    asked.url = Objects.requireNonNull(url);
-    asked.user = user;
-    asked.cafile = cafile;
-    asked.run(
+    var apiOptions = new ApiOptions();
+    apiOptions.command = command;
+    apiOptions.url = Objects.requireNonNull(url);
+    apiOptions.user = user;
+    apiOptions.cafile = cafile;
+    apiOptions.run(
         api -> {
-          told.accept(api.call("GET", "/api/v1/users/login-time", null, LoginTime.class));
+          onLoginTime.accept(api.call("GET", "/api/v1/users/login-time", null, LoginTime.class));
           try {
             api.call("GET", "/api/v1/configuration/warnings", null, ConfigurationWarnings.class)
                 .warnings()
-                .forEach(warned);
+                .forEach(onWarning);
           } catch (ApiFailure e) { // an older node, or a key without this scope
-            warned.accept("the configuration was not checked: " + e.getMessage());
+            onWarning.accept("the configuration was not checked: " + e.getMessage());
           }
         });
   }

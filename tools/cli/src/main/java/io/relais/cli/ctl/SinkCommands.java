@@ -48,7 +48,7 @@ final class SinkCommands implements Callable<Integer> {
         "To set headers, pass the whole sink as JSON to 'relais ctl config set telemetry.sinks.NAME=...'."
       })
   int set(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin ConfigurationCommands.DryRun dryRun,
       @Parameters(paramLabel = "NAME", description = "Name of the sink.", index = "0") String name,
       @Parameters(
@@ -59,7 +59,7 @@ final class SinkCommands implements Callable<Integer> {
           Map<String, String> keys)
       throws IOException {
     return ConfigurationCommands.change(
-        asked, dryRun, new AllowOrphans(), Map.of(KEY + name, Json.MAPPER.valueToTree(keys)));
+        apiOptions, dryRun, new AllowOrphans(), Map.of(KEY + name, Json.MAPPER.valueToTree(keys)));
   }
 
   @Command(
@@ -67,12 +67,12 @@ final class SinkCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Removes a sink that no data rule uses.")
   int remove(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin ConfigurationCommands.DryRun dryRun,
       @Parameters(paramLabel = "NAME", description = "Name of the sink.") String name)
       throws IOException {
     return ConfigurationCommands.change(
-        asked, dryRun, new AllowOrphans(), Map.of(KEY + name, NullNode.getInstance()));
+        apiOptions, dryRun, new AllowOrphans(), Map.of(KEY + name, NullNode.getInstance()));
   }
 
   @Command(
@@ -80,10 +80,10 @@ final class SinkCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Checks the address and credentials of a sink, without writing any points.")
   int test(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "NAME", description = "Name of the sink.") String name)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode check =
               api.call(
@@ -91,7 +91,7 @@ final class SinkCommands implements Callable<Integer> {
                   ApiClient.path("/api/v1/sinks/{}/test", Map.of(), name),
                   null,
                   JsonNode.class);
-          asked.print(check);
+          apiOptions.print(check);
           if (!check.get("works").booleanValue()) {
             throw new IOException("The sink '" + name + "' does not work");
           }

@@ -54,9 +54,10 @@ public final class Table {
     }
   }
 
-  static void print(PrintWriter out, JsonNode one) {
-    int width = one.propertyNames().stream().mapToInt(name -> title(name).length()).max().orElse(0);
-    one.properties()
+  static void print(PrintWriter out, JsonNode item) {
+    int width =
+        item.propertyNames().stream().mapToInt(name -> title(name).length()).max().orElse(0);
+    item.properties()
         .forEach(
             field -> {
               String name = title(field.getKey());

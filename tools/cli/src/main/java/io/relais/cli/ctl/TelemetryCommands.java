@@ -60,12 +60,12 @@ final class TelemetryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Shows the definition of a rule.")
   int show(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "NAME", description = "Name of the rule.") String name)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api ->
-            asked.print(
+            apiOptions.print(
                 Lists.all(api, RULES, Map.of())
                     .valueStream()
                     .filter(rule -> rule.get("name").stringValue().equals(name))
@@ -79,10 +79,10 @@ final class TelemetryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Shows the last messages that a rule could not read.")
   int failures(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "NAME", description = "Name of the rule.") String name)
       throws IOException {
-    return asked.list(
+    return apiOptions.list(
         path(name) + "/failures",
         Map.of(),
         Lists.ALL,
@@ -98,17 +98,17 @@ final class TelemetryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Creates a rule, or replaces it entirely.")
   int set(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin RuleOptions definition,
       @Parameters(paramLabel = "NAME", description = "Name of the rule and of its measurement.")
           String name)
       throws IOException {
-    JsonNode rule = definition.json(asked);
-    return asked.run(
+    JsonNode rule = definition.json(apiOptions);
+    return apiOptions.run(
         api -> {
           api.call("PUT", path(name), rule);
-          asked.say("saved");
-          RetentionWarnings.print(asked, api);
+          apiOptions.say("saved");
+          RetentionWarnings.print(apiOptions, api);
         });
   }
 
@@ -117,13 +117,13 @@ final class TelemetryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Removes a rule. Its history is kept until it expires.")
   int remove(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "NAME", description = "Name of the rule.") String name)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call("DELETE", path(name), null);
-          asked.say("removed");
+          apiOptions.say("removed");
         });
   }
 
@@ -132,7 +132,7 @@ final class TelemetryCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Shows what a rule would store and publish for a message. Changes nothing.")
   int preview(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Mixin RuleOptions definition,
       @Option(
               names = {"-t", "--topic"},
@@ -151,10 +151,10 @@ final class TelemetryCommands implements Callable<Integer> {
     var samples =
         Map.of(
             "rule",
-            definition.json(asked),
+            definition.json(apiOptions),
             "messages",
             List.of(new RuleSamples.Sample(topic, payload, base64 ? Encoding.BASE64 : null)));
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode preview = api.call("POST", RULES + "/preview", samples, JsonNode.class).get(0);
           if (!preview.get("matches").booleanValue()) {
@@ -163,23 +163,23 @@ final class TelemetryCommands implements Callable<Integer> {
           if (preview.hasNonNull("error")) {
             throw new IOException(preview.get("error").stringValue());
           }
-          print(preview, asked);
+          print(preview, apiOptions);
         });
   }
 
-  private static void print(JsonNode preview, ApiOptions asked) {
+  private static void print(JsonNode preview, ApiOptions apiOptions) {
     if (preview.has("skipped") || preview.has("warning")) {
-      asked.warn(preview.path("warning").asString("the message does not meet the condition"));
+      apiOptions.warn(preview.path("warning").asString("the message does not meet the condition"));
     }
-    if (preview.has("published") && asked.json) {
-      asked.print(preview);
+    if (preview.has("published") && apiOptions.json) {
+      apiOptions.print(preview);
       return;
     }
     if (!preview.has("published") || !preview.get("rows").isEmpty()) {
-      asked.print(preview.get("rows"), "time", "tags", "fields");
+      apiOptions.print(preview.get("rows"), "time", "tags", "fields");
     }
     if (preview.has("published")) {
-      asked.print(preview.get("published"), "topic", "payload");
+      apiOptions.print(preview.get("published"), "topic", "payload");
     }
   }
 
@@ -189,7 +189,7 @@ final class TelemetryCommands implements Callable<Integer> {
       description =
           "Proposes a rule for storing the given messages, as JSON for 'set --file'. Changes nothing.")
   int propose(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(
               names = {"-t", "--topic"},
               paramLabel = "TOPIC",
@@ -215,7 +215,7 @@ final class TelemetryCommands implements Callable<Integer> {
           @Nullable List<String> no)
       throws IOException {
     if (topics.size() != 1 && topics.size() != payloads.size()) {
-      throw asked.wrong("Give one topic for all payloads, or one for each");
+      throw apiOptions.wrong("Give one topic for all payloads, or one for each");
     }
     List<RuleSamples.Sample> messages =
         IntStream.range(0, payloads.size())
@@ -227,8 +227,8 @@ final class TelemetryCommands implements Callable<Integer> {
                         base64 ? Encoding.BASE64 : null))
             .toList();
     var request = new ProposalRequest(messages, ZoneId.systemDefault().getId());
-    asked.json = true;
-    return asked.run(
+    apiOptions.json = true;
+    return apiOptions.run(
         api -> {
           String path = RULES + "/proposal";
           for (String id : requireNonNullElse(yes, List.<String>of())) {
@@ -238,16 +238,16 @@ final class TelemetryCommands implements Callable<Integer> {
             path = ApiClient.path(path, Map.of("no", id));
           }
           JsonNode proposal = api.call("POST", path, request, JsonNode.class);
-          asked.print(proposal.get("rule"));
-          for (JsonNode one : proposal.path("questions")) {
-            boolean isYes = one.get("answer").booleanValue();
-            asked.warn(
+          apiOptions.print(proposal.get("rule"));
+          for (JsonNode question : proposal.path("questions")) {
+            boolean isYes = question.get("answer").booleanValue();
+            apiOptions.warn(
                 "%s This rule says %s. Otherwise use --%s '%s'"
                     .formatted(
-                        one.get("text").asString(),
+                        question.get("text").asString(),
                         isYes ? "yes" : "no",
                         isYes ? "no" : "yes",
-                        one.get("id").asString().replace("'", "'\\''")));
+                        question.get("id").asString().replace("'", "'\\''")));
           }
         });
   }

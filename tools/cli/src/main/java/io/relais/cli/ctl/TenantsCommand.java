@@ -43,8 +43,8 @@ final class TenantsCommand implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description =
           "Lists the users, groups and listeners that are refused because they have lost their tenant.")
-  int former(@Mixin ApiOptions asked) throws IOException {
-    return asked.list("/api/v1/tenants/former-members", Map.of(), Lists.ALL, MEMBER_COLUMNS);
+  int former(@Mixin ApiOptions apiOptions) throws IOException {
+    return apiOptions.list("/api/v1/tenants/former-members", Map.of(), Lists.ALL, MEMBER_COLUMNS);
   }
 
   @Command(
@@ -53,7 +53,7 @@ final class TenantsCommand implements Callable<Integer> {
       description =
           "Lets the former members of a tenant connect without a tenant. They can then see the topics of all tenants.")
   int release(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(index = "0", paramLabel = "TENANT", description = "Name of the tenant.")
           String tenant,
       @Parameters(
@@ -65,10 +65,10 @@ final class TenantsCommand implements Callable<Integer> {
       throws IOException {
     Map<String, String> query = member == null ? Map.of() : Map.of("member", member);
     String path = ApiClient.path("/api/v1/tenants/{}/release", query, tenant);
-    return asked.run(
+    return apiOptions.run(
         api -> {
-          asked.print(api.call("POST", path, null, JsonNode.class), MEMBER_COLUMNS);
-          asked.warn(
+          apiOptions.print(api.call("POST", path, null, JsonNode.class), MEMBER_COLUMNS);
+          apiOptions.warn(
               "these members are released. Their clients now see all tenants, unless their user,"
                   + " a group or their listener is still a former member");
         });

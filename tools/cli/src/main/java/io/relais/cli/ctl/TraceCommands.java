@@ -49,7 +49,7 @@ final class TraceCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Starts a trace of a client, a user, an address, or the messages on a topic.")
   int start(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(names = "--client", paramLabel = "CLIENT", description = "Record this client.")
           @Nullable String client,
       @Option(
@@ -86,13 +86,13 @@ final class TraceCommands implements Callable<Integer> {
       throws IOException {
     var request =
         new TraceRequest(name, client, username, address, topic, seconds, maxBytes, payloadBytes);
-    return asked.run(
+    return apiOptions.run(
         api -> {
-          JsonNode made = api.call("POST", ALL, request, JsonNode.class);
-          asked.tell(
-              made,
+          JsonNode created = api.call("POST", ALL, request, JsonNode.class);
+          apiOptions.tell(
+              created,
               "recording for %d s; download it with: relais ctl traces download %s"
-                  .formatted(made.get("seconds").intValue(), name));
+                  .formatted(created.get("seconds").intValue(), name));
         });
   }
 
@@ -101,7 +101,7 @@ final class TraceCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Downloads a trace, even while it is running.")
   int download(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Option(names = "--text", description = "Write text instead of JSON.") boolean text,
       @Option(
               names = {"-o", "--output"},
@@ -112,14 +112,14 @@ final class TraceCommands implements Callable<Integer> {
       @Parameters(paramLabel = "NAME", description = "Name of the trace.") String name)
       throws IOException {
     Path to = file == null ? Path.of(name + (text ? ".txt" : ".jsonl")) : file;
-    return asked.run(
+    return apiOptions.run(
         api -> {
           Map<String, String> query = Map.of("format", text ? "text" : "json");
           FileArguments.write(
               to,
               out ->
                   api.downloadTo("GET", ApiClient.path(ONE + "/download", query, name), null, out));
-          asked.printFileSize(to);
+          apiOptions.printFileSize(to);
         });
   }
 
@@ -128,14 +128,14 @@ final class TraceCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Stops a trace and keeps the recording.")
   int stop(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "NAME", description = "Name of the trace.") String name)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           JsonNode ended =
               api.call("POST", ApiClient.path(ONE + "/stop", Map.of(), name), null, JsonNode.class);
-          asked.tell(
+          apiOptions.tell(
               ended, "stopped, with %,d entries".formatted(ended.get("entries").longValue()));
         });
   }
@@ -145,13 +145,13 @@ final class TraceCommands implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = "Removes a trace. Stops it first if it is running.")
   int remove(
-      @Mixin ApiOptions asked,
+      @Mixin ApiOptions apiOptions,
       @Parameters(paramLabel = "NAME", description = "Name of the trace.") String name)
       throws IOException {
-    return asked.run(
+    return apiOptions.run(
         api -> {
           api.call("DELETE", ApiClient.path(ONE, Map.of(), name), null);
-          asked.say("removed");
+          apiOptions.say("removed");
         });
   }
 }

@@ -100,7 +100,7 @@ public final class ManagerCommand implements Callable<Integer> {
     command
         .getSubcommands()
         .values()
-        .forEach(one -> one.getCommandSpec().usageMessage().abbreviateSynopsis(true));
+        .forEach(subcommand -> subcommand.getCommandSpec().usageMessage().abbreviateSynopsis(true));
     return command;
   }
 
@@ -135,20 +135,22 @@ public final class ManagerCommand implements Callable<Integer> {
         group -> {
           resume = null;
           wanted.create(group, !options.group.yes);
-          Group made = group.group();
+          Group created = group.group();
           print(
               (options.dryRun ? "Would write " : "Wrote ")
                   + options.group.files().file()
                   + " with "
-                  + made.instances().stream()
+                  + created.instances().stream()
                       .map(
-                          one ->
-                              one.name()
-                                  + (one.mqtt().isEmpty() ? "" : " (" + made.mqtt(one) + ")"))
+                          instance ->
+                              instance.name()
+                                  + (instance.mqtt().isEmpty()
+                                      ? ""
+                                      : " (" + created.mqtt(instance) + ")"))
                       .collect(Collectors.joining(", ")));
           if (install) {
             resume = options.command("install");
-            if (made.provider() == Group.Provider.SSH) {
+            if (created.provider() == Group.Provider.SSH) {
               alternative = IF_MISTYPED;
               group.onSave(() -> alternative = "");
             }
@@ -256,8 +258,8 @@ public final class ManagerCommand implements Callable<Integer> {
     }
     String where =
         all.stream()
-            .filter(one -> one.name().equals(name) && !one.address().isEmpty())
-            .map(one -> " on " + one.address())
+            .filter(candidate -> candidate.name().equals(name) && !candidate.address().isEmpty())
+            .map(candidate -> " on " + candidate.address())
             .collect(Collectors.joining());
     options.confirm(
         "This deletes "
@@ -378,8 +380,10 @@ public final class ManagerCommand implements Callable<Integer> {
       @Mixin BackupKeyOptions key,
       @Mixin DisasterOptions disaster)
       throws IOException {
-    Path own = options.group.files().backups().resolve(file);
-    var backup = new Backup(Files.notExists(file) && Files.exists(own) ? own : file, key.key());
+    Path groupBackup = options.group.files().backups().resolve(file);
+    var backup =
+        new Backup(
+            Files.notExists(file) && Files.exists(groupBackup) ? groupBackup : file, key.key());
     change(
         options,
         group -> {
@@ -483,7 +487,7 @@ public final class ManagerCommand implements Callable<Integer> {
       }
       boolean isHealthy =
           status.instances().stream()
-              .allMatch(one -> one.state().equals("running") && one.problem() == null);
+              .allMatch(entry -> entry.state().equals("running") && entry.problem() == null);
       return check && !isHealthy ? 1 : 0;
     }
   }
@@ -492,7 +496,7 @@ public final class ManagerCommand implements Callable<Integer> {
     String unfinished = group.unfinishedWork();
     if (unfinished != null) {
       print("\nA restore or a recovery is unfinished. " + unfinished);
-    } else if (status.instances().stream().anyMatch(one -> one.state().equals("no-quorum"))) {
+    } else if (status.instances().stream().anyMatch(entry -> entry.state().equals("no-quorum"))) {
       print(
           "\nMore than half of the instances must be running. If their hosts or disks are lost, run `relais manager recover`");
     }
@@ -733,10 +737,10 @@ public final class ManagerCommand implements Callable<Integer> {
     List<String> problems = new ArrayList<>();
     for (GroupStatus group : groups) {
       Optional.ofNullable(group.problem()).ifPresent(problems::add);
-      for (GroupStatus.Entry one : group.instances()) {
-        rows.add(Json.MAPPER.<ObjectNode>valueToTree(one).put("group", group.group()));
-        Optional.ofNullable(one.problem())
-            .ifPresent(problem -> problems.add(one.name() + ": " + problem));
+      for (GroupStatus.Entry entry : group.instances()) {
+        rows.add(Json.MAPPER.<ObjectNode>valueToTree(entry).put("group", group.group()));
+        Optional.ofNullable(entry.problem())
+            .ifPresent(problem -> problems.add(entry.name() + ": " + problem));
       }
     }
     List<String> columns =

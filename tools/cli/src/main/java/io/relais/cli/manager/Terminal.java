@@ -126,7 +126,7 @@ final class Terminal implements Dialog {
     return secret("RELAIS_PASSWORD", "Password for admin: ");
   }
 
-  private @Nullable String secret(String variable, String question) {
+  private @Nullable String secret(String variable, String prompt) {
     synchronized (answers) { // not the lock of this object, which Ctrl-C needs
       String known = answers.getOrDefault(variable, System.getenv(variable));
       if (known != null || console == null || !mayAsk) {
@@ -136,7 +136,7 @@ final class Terminal implements Dialog {
           variable,
           new String(
               Objects.requireNonNullElse(
-                  console.readPassword("%s%s", CLEAR_LINE, question), new char[0])));
+                  console.readPassword("%s%s", CLEAR_LINE, prompt), new char[0])));
       return answers.get(variable);
     }
   }

@@ -70,9 +70,9 @@ public final class TryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Group wanted = Group.local(instances(port));
+    Group newGroup = Group.local(instances(port));
     if (dir == null || !files(dir).exists()) {
-      requireFreePorts(wanted.instances(), false); // before the directory keeps these ports
+      requireFreePorts(newGroup.instances(), false); // before the directory keeps these ports
     }
     Path folder = dir == null ? Files.createTempDirectory("relais-cluster-") : dir;
     GroupFiles files = files(folder);
@@ -96,7 +96,7 @@ public final class TryCommand implements Callable<Integer> {
             new ManagedGroup.Options(
                 version, Duration.ofSeconds(ChangeOptions.TIMEOUT_SECONDS), false))) {
       if (!files.exists()) {
-        group.create(wanted, 0, List.of());
+        group.create(newGroup, 0, List.of());
       } else {
         List<String> stopped = findProcesses(group);
         requireFreePorts(
@@ -203,11 +203,11 @@ public final class TryCommand implements Callable<Integer> {
   /// @return the nodes that have none
   private List<String> findProcesses(ManagedGroup group) throws IOException {
     List<String> gone = new ArrayList<>();
-    for (Instance one : group.group().instances()) {
+    for (Instance node : group.group().instances()) {
       group
-          .process(one.name())
+          .process(node.name())
           .ifPresentOrElse(
-              process -> processes.put(one.name(), process), () -> gone.add(one.name()));
+              process -> processes.put(node.name(), process), () -> gone.add(node.name()));
     }
     return gone;
   }

@@ -162,9 +162,9 @@ final class Access {
     boolean areSame = guards.values().stream().map(Guard::rules).distinct().count() == 1;
     List<Map<String, Object>> all = new ArrayList<>();
     long chars = 0;
-    for (Map.Entry<ListenerSection, Guard> one : guards.entrySet()) {
-      String name = areSame ? null : name(one.getKey());
-      List<AccessRule> rules = one.getValue().rules;
+    for (Map.Entry<ListenerSection, Guard> guardEntry : guards.entrySet()) {
+      String name = areSame ? null : name(guardEntry.getKey());
+      List<AccessRule> rules = guardEntry.getValue().rules;
       if (rules == null) {
         rules = List.of(AccessRule.allow("all", "#"), AccessRule.allow("all", "$SYS/#"));
         report.note(

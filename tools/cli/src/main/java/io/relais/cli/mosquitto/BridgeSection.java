@@ -184,7 +184,7 @@ final class BridgeSection {
     }
     if (!tls
         && !addresses.stream()
-            .allMatch(one -> one.matches("(localhost|127(\\.\\d+){3}|\\[::1]):\\d+"))) {
+            .allMatch(address -> address.matches("(localhost|127(\\.\\d+){3}|\\[::1]):\\d+"))) {
       bridge.put("insecure", true);
       say("is not encrypted, as in mosquitto, so it gets insecure: true");
     }
@@ -309,22 +309,22 @@ final class BridgeSection {
     unused.forEach((key, line) -> note(line, LEFT_OUT.getOrDefault(key, "has no counterpart")));
   }
 
-  /// @param same a pattern of the values that mean what Relais does
-  private void differsUnless(String key, String same, String here) {
+  /// @param equivalentValues a pattern of the values that mean what Relais does
+  private void differsUnless(String key, String equivalentValues, String relaisBehavior) {
     Line line = unused.remove(key);
-    if (line != null && !line.firstWord().matches(same)) {
-      note(line, "has no counterpart: " + here);
+    if (line != null && !line.firstWord().matches(equivalentValues)) {
+      note(line, "has no counterpart: " + relaisBehavior);
     }
   }
 
-  private boolean flag(String key, boolean standard) throws IOException {
+  private boolean flag(String key, boolean defaultValue) throws IOException {
     Line line = unused.remove(key);
-    return line == null ? standard : line.flag();
+    return line == null ? defaultValue : line.flag();
   }
 
-  private long number(String key, long standard) throws IOException {
+  private long number(String key, long defaultValue) throws IOException {
     Line line = unused.remove(key);
-    return line == null ? standard : line.integer();
+    return line == null ? defaultValue : line.integer();
   }
 
   private void say(String text) {

@@ -154,10 +154,10 @@ final class DynamicSecurity {
   private static List<String> ranked(Stream<JsonNode> references, String name) {
     return references
         .sorted(
-            Comparator.<JsonNode>comparingInt(one -> priority(one, -1))
+            Comparator.<JsonNode>comparingInt(reference -> priority(reference, -1))
                 .reversed()
-                .thenComparing(one -> text(one, name)))
-        .map(one -> text(one, name))
+                .thenComparing(reference -> text(reference, name)))
+        .map(reference -> text(reference, name))
         .distinct()
         .toList();
   }
@@ -193,15 +193,15 @@ final class DynamicSecurity {
   }
 
   /// What no rule allows is denied anyway.
-  private void addUpToLastAllowed(List<AccessRule> some) {
-    while (!some.isEmpty() && !some.getLast().allows()) {
-      some.removeLast();
+  private void addUpToLastAllowed(List<AccessRule> newRules) {
+    while (!newRules.isEmpty() && !newRules.getLast().allows()) {
+      newRules.removeLast();
     }
-    rules.addAll(some);
+    rules.addAll(newRules);
   }
 
-  /// @param standard the name of their default, which comes last
-  private List<Permission> permissions(List<JsonNode> ownRoles, String standard, String... types)
+  /// @param fallback the name of their default, which comes last
+  private List<Permission> permissions(List<JsonNode> ownRoles, String fallback, String... types)
       throws IOException {
     List<Permission> all = new ArrayList<>();
     for (JsonNode role : ownRoles) {
@@ -218,7 +218,7 @@ final class DynamicSecurity {
         }
       }
     }
-    if (isDefault(standard) && !standard.equals("publishClientReceive")) {
+    if (isDefault(fallback) && !fallback.equals("publishClientReceive")) {
       all.add(new Permission("#", true));
       all.add(new Permission("$SYS/#", true));
     }
@@ -274,21 +274,21 @@ final class DynamicSecurity {
     }
     List<String> both = new ArrayList<>();
     for (int i = 0; i < ours.size() || i < theirs.size(); i++) {
-      String one = i < ours.size() ? ours.get(i) : null;
-      String other = i < theirs.size() ? theirs.get(i) : null;
-      if ("#".equals(one) || "#".equals(other)) {
-        List<String> longer = "#".equals(one) ? theirs : ours;
+      String level = i < ours.size() ? ours.get(i) : null;
+      String otherLevel = i < theirs.size() ? theirs.get(i) : null;
+      if ("#".equals(level) || "#".equals(otherLevel)) {
+        List<String> longer = "#".equals(level) ? theirs : ours;
         both.addAll(longer.subList(i, longer.size()));
         break;
       }
-      if (one == null || other == null) {
+      if (level == null || otherLevel == null) {
         return null;
       }
-      boolean mayBeSame = AccessRule.hasPlaceholder(one) || AccessRule.hasPlaceholder(other);
-      if (other.equals("+") || one.equals(other)) {
-        both.add(one);
-      } else if (one.equals("+") || mayBeSame && !with.allows) {
-        both.add(other);
+      boolean mayBeSame = AccessRule.hasPlaceholder(level) || AccessRule.hasPlaceholder(otherLevel);
+      if (otherLevel.equals("+") || level.equals(otherLevel)) {
+        both.add(level);
+      } else if (level.equals("+") || mayBeSame && !with.allows) {
+        both.add(otherLevel);
       } else {
         return null;
       }
@@ -309,8 +309,8 @@ final class DynamicSecurity {
     }
   }
 
-  private static int priority(JsonNode of, int standard) {
-    return of.path("priority").asInt(standard);
+  private static int priority(JsonNode of, int fallback) {
+    return of.path("priority").asInt(fallback);
   }
 
   private static String text(JsonNode of, String field) {

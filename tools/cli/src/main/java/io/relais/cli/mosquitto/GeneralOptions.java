@@ -75,8 +75,8 @@ final class GeneralOptions {
     this.report = report;
   }
 
-  private static Map.Entry<String, String> needless(String key, String why) {
-    return Map.entry(key, "is not needed: " + why);
+  private static Map.Entry<String, String> needless(String key, String reason) {
+    return Map.entry(key, "is not needed: " + reason);
   }
 
   private static Map.Entry<String, String> lacking(String key, String instead) {
@@ -144,7 +144,7 @@ final class GeneralOptions {
     List<Long> aliases = numbers(listeners, "max_topic_alias");
     aliases.stream()
         .max(Long::compare)
-        .ifPresent(most -> limits.put("topic-alias", Math.clamp(most, 0, 65_535)));
+        .ifPresent(highest -> limits.put("topic-alias", Math.clamp(highest, 0, 65_535)));
     // mosquitto 2.0 sends no aliases, so its clients may never have met one.
     long outbound =
         numbers(listeners, "max_topic_alias_broker").stream().min(Long::compare).orElse(0L);
@@ -160,10 +160,10 @@ final class GeneralOptions {
     return limits;
   }
 
-  /// @param most also stands for no limit
-  private long limit(String key, long most) throws IOException {
+  /// @param max also stands for no limit
+  private long limit(String key, long max) throws IOException {
     Line line = options.get(key);
-    return line == null || line.integer() <= 0 ? most : Math.min(line.integer(), most);
+    return line == null || line.integer() <= 0 ? max : Math.min(line.integer(), max);
   }
 
   private static List<Long> numbers(List<ListenerSection> listeners, String key)
@@ -202,14 +202,15 @@ final class GeneralOptions {
     }
     // One value holds for all listeners. The highest loses no client.
     List<Long> qos = numbers(listeners, "max_qos");
-    long most = qos.size() < listeners.size() ? 2 : qos.stream().max(Long::compare).orElse(2L);
-    if (most < 2) {
-      mqtt.put("max-qos", Math.max(0, most));
+    long maxQos = qos.size() < listeners.size() ? 2 : qos.stream().max(Long::compare).orElse(2L);
+    if (maxQos < 2) {
+      mqtt.put("max-qos", Math.max(0, maxQos));
     }
     for (ListenerSection listener : listeners) {
-      Line own = listener.option("max_qos");
-      if (own != null && own.integer() < most) {
-        report.note(own, "is the same for all listeners here, so this one accepts QoS " + most);
+      Line maxQosLine = listener.option("max_qos");
+      if (maxQosLine != null && maxQosLine.integer() < maxQos) {
+        report.note(
+            maxQosLine, "is the same for all listeners here, so this one accepts QoS " + maxQos);
       }
     }
     return mqtt;

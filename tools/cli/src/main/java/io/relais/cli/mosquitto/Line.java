@@ -131,9 +131,9 @@ record Line(Path file, int number, String key, String value) {
         throw new IOException(line.where() + ": more than " + FILES_MAX + " files are included");
       }
       included.sort(INCLUDE_ORDER);
-      for (Path one : included) {
-        lines.addAll(of(one));
-        includedBytes += Files.size(one);
+      for (Path includedFile : included) {
+        lines.addAll(of(includedFile));
+        includedBytes += Files.size(includedFile);
         if (includedBytes > INCLUDED_BYTES_MAX) {
           throw new IOException(
               line.where()

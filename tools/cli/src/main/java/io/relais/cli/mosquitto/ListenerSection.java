@@ -71,8 +71,8 @@ final class ListenerSection {
   }
 
   /// Leaves this listener out because of a line.
-  void obstruct(Line because, String why) {
-    obstacles.putIfAbsent(because, why);
+  void obstruct(Line cause, String reason) {
+    obstacles.putIfAbsent(cause, reason);
   }
 
   @Nullable Line option(String key) {
@@ -92,7 +92,7 @@ final class ListenerSection {
   boolean namesUsersByCertificate() {
     return List.of("use_identity_as_username", "use_subject_as_username").stream()
         .map(options::get)
-        .anyMatch(one -> one != null && one.firstWord().matches("(?i)true|1"));
+        .anyMatch(option -> option != null && option.firstWord().matches("(?i)true|1"));
   }
 
   /// The line that names the file of the Dynamic Security plugin; null: it has no plugin.
@@ -115,9 +115,10 @@ final class ListenerSection {
     findObstacles(isSecure, isUnix && (isSecure || isWebSocket));
     if (!obstacles.isEmpty()) {
       obstacles.forEach(
-          (because, why) ->
+          (cause, reason) ->
               report.leaveOut(
-                  because, "%s. So the listener %s is left out".formatted(why, entry.get("bind"))));
+                  cause,
+                  "%s. So the listener %s is left out".formatted(reason, entry.get("bind"))));
       return null;
     }
     entry.put(
@@ -141,9 +142,9 @@ final class ListenerSection {
     if (flag("use_username_as_clientid")) {
       entry.put("use-username-as-client-id", true);
     }
-    Line most = option("max_connections");
-    if (most != null && most.integer() > 0) {
-      entry.put("max-connections", Math.min(most.integer(), MosquittoImport.MANY));
+    Line maxConnections = option("max_connections");
+    if (maxConnections != null && maxConnections.integer() > 0) {
+      entry.put("max-connections", Math.min(maxConnections.integer(), MosquittoImport.MANY));
     }
     if (isSecure) {
       entry.put("tls", tls(report));
@@ -332,9 +333,9 @@ final class ListenerSection {
     }
   }
 
-  private void obstructIfSet(String key, String why) {
+  private void obstructIfSet(String key, String reason) {
     if (options.containsKey(key)) {
-      obstruct(required(key), why);
+      obstruct(required(key), reason);
     }
   }
 
@@ -357,27 +358,27 @@ final class ListenerSection {
     return options.containsKey(key) ? required(key).choice(words) : words[0];
   }
 
-  private String word(String key, String standard) {
-    return options.containsKey(key) ? required(key).firstWord() : standard;
+  private String word(String key, String defaultValue) {
+    return options.containsKey(key) ? required(key).firstWord() : defaultValue;
   }
 
   /// Leaves the listener out if its mount point cannot be that of a tenant.
   void checkMountPoint(List<ListenerSection> all) {
-    Line own = option("mount_point");
-    if (own == null) {
+    Line mountPoint = option("mount_point");
+    if (mountPoint == null) {
       return;
     }
-    String problem = Mount.problem(own.value());
+    String problem = Mount.problem(mountPoint.value());
     if (problem != null) {
-      obstruct(own, problem);
+      obstruct(mountPoint, problem);
     }
     for (ListenerSection other : all) {
       Line outer = other.option("mount_point");
       if (outer != null
-          && !own.value().equals(outer.value())
-          && own.value().startsWith(outer.value())) {
+          && !mountPoint.value().equals(outer.value())
+          && mountPoint.value().startsWith(outer.value())) {
         obstruct(
-            own,
+            mountPoint,
             "lies within the mount point '%s', and tenants cannot overlap"
                 .formatted(outer.value()));
       }

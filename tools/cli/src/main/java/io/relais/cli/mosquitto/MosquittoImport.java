@@ -65,21 +65,21 @@ public final class MosquittoImport {
     Map<String, Object> root = new LinkedHashMap<>();
     general.addStoreTo(root);
     var access = new Access(report, idPrefix);
-    List<ListenerSection> kept = new ArrayList<>();
+    List<ListenerSection> importedListeners = new ArrayList<>();
     List<Map<String, Object>> entries = new ArrayList<>();
     for (ListenerSection listener : listeners) {
       listener.checkMountPoint(listeners);
       Map<String, Object> entry = listener.convert(report);
       if (entry != null) {
-        kept.add(listener);
+        importedListeners.add(listener);
         entries.add(entry);
         access.add(listener, entry);
       }
     }
     root.put("listeners", entries);
-    root.put("limits", general.limits(kept));
+    root.put("limits", general.limits(importedListeners));
     access.addTo(root, file);
-    root.put("mqtt", general.mqtt(kept));
+    root.put("mqtt", general.mqtt(importedListeners));
     root.put("log", general.log());
     Map<String, Object> bridges = bridges();
     if (!bridges.isEmpty()) {
@@ -100,7 +100,7 @@ public final class MosquittoImport {
     Map<Line, String> obstacles = new LinkedHashMap<>();
     for (Line line : lines) {
       String key = key(line);
-      boolean isOfAccess = ListenerSection.ACCESS_OPTIONS.contains(key);
+      boolean isAccessOption = ListenerSection.ACCESS_OPTIONS.contains(key);
       if (key.equals("listener")) {
         if (listeners.size() == LISTENERS_MAX) {
           throw line.wrong("is one too many: Relais supports up to " + LISTENERS_MAX);
@@ -110,9 +110,9 @@ public final class MosquittoImport {
       } else if (key.equals("port") || key.equals("bind_address")) {
         standard.add(key, line);
         current.putIfAbsent(line.file(), standard);
-      } else if (isOfAccess && !perListener) {
+      } else if (isAccessOption && !perListener) {
         shared.add(line);
-      } else if (isOfAccess || ListenerSection.OPTIONS.contains(key)) {
+      } else if (isAccessOption || ListenerSection.OPTIONS.contains(key)) {
         current.getOrDefault(line.file(), standard).add(key, line);
         if (!current.containsKey(line.file()) && !listeners.isEmpty()) {
           strays.put(line, listeners.getLast());

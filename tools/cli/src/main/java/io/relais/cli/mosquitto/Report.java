@@ -40,18 +40,18 @@ final class Report {
   /// Puts a file beside the configuration.
   ///
   /// @param from the line that causes it
-  /// @param what the content, as the subject of a sentence
-  Path file(String name, String content, Line from, String what) {
-    Path place =
+  /// @param description the content, as the subject of a sentence
+  Path file(String name, String content, Line from, String description) {
+    Path path =
         (output == null ? Path.of(name) : output.resolveSibling(name)).toAbsolutePath().normalize();
-    files.put(place, content);
+    files.put(path, content);
     note(
         from,
         output == null
-            ? "needs %s in %s, which only -o writes".formatted(what, place)
+            ? "needs %s in %s, which only -o writes".formatted(description, path)
             : "has %s in %s now. Only its owner can read that file, so give it to the user that runs Relais"
-                .formatted(what, place));
-    return place;
+                .formatted(description, path));
+    return path;
   }
 
   Imported with(Path source, Map<String, Object> configuration) {
@@ -65,10 +65,10 @@ final class Report {
     return new Imported(yaml.toString(), all, files, List.copyOf(leftOut));
   }
 
-  private static void comment(String title, Set<Note> some, StringBuilder yaml) {
-    if (!some.isEmpty()) {
+  private static void comment(String title, Set<Note> sectionNotes, StringBuilder yaml) {
+    if (!sectionNotes.isEmpty()) {
       yaml.append("#\n").append(Yaml.comment(title));
-      some.forEach(note -> yaml.append(Yaml.comment("- " + note)));
+      sectionNotes.forEach(note -> yaml.append(Yaml.comment("- " + note)));
     }
   }
 }

@@ -150,7 +150,10 @@ final class Dialogs {
         choose(
             () ->
                 new Page<>(
-                    title, text, true, answers.stream().map(one -> choice(one, one)).toList()));
+                    title,
+                    text,
+                    true,
+                    answers.stream().map(answer -> choice(answer, answer)).toList()));
     if (chosen == Text.BACK) {
       throw new Back();
     }
@@ -206,10 +209,11 @@ final class Dialogs {
     return edit(title, rows(question), "> ", "", true);
   }
 
-  private String edit(String title, List<Row> text, String prompt, String begun, boolean isSecret)
+  private String edit(
+      String title, List<Row> text, String prompt, String initialText, boolean isSecret)
       throws IOException {
     scrolled = 0;
-    String typed = begun;
+    String typed = initialText;
     while (true) {
       String line = prompt + (isSecret ? "*".repeat(typed.length()) : typed) + "_";
       var field =

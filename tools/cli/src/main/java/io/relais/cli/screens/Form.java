@@ -176,7 +176,9 @@ record Form(Dialogs dialogs, String title) {
     if (group.provider() != Group.Provider.SCALEWAY) {
       return variables();
     }
-    return group.instances().stream().allMatch(one -> one.host() == null) ? zoneAndType() : type();
+    return group.instances().stream().allMatch(instance -> instance.host() == null)
+        ? zoneAndType()
+        : type();
   }
 
   private ObjectNode zoneAndType() throws IOException {
@@ -213,20 +215,20 @@ record Form(Dialogs dialogs, String title) {
   private Group remote(
       Group.Provider provider, Group.@Nullable Terraform terraform, @Nullable Path key)
       throws IOException {
-    Text what =
+    Text software =
         provider.isCloud()
             ? choose(Text.ASK_SOFTWARE, Text.CONTAINER, Text.SERVICE, Text.EMQX, Text.MOSQUITTO)
             : choose(Text.ASK_SOFTWARE, Text.SERVICE, Text.CONTAINER, Text.EMQX, Text.MOSQUITTO);
     return new Group(
         provider,
         terraform,
-        what == Text.SERVICE ? Group.Software.PACKAGE : Group.Software.DOCKER,
-        IMAGES.get(what),
+        software == Text.SERVICE ? Group.Software.PACKAGE : Group.Software.DOCKER,
+        IMAGES.get(software),
         null,
         null,
         key == null ? List.of() : List.of("-i", key.toString()),
         null,
-        Group.usualDevices(provider, IMAGES.get(what)),
+        Group.usualDevices(provider, IMAGES.get(software)),
         null,
         null,
         null,

@@ -68,9 +68,9 @@ final class GroupScreen {
     this.options = options;
   }
 
-  void create(Group wanted, Form.Machines machines) throws IOException {
+  void create(Group desired, Form.Machines machines) throws IOException {
     try (ManagedGroup group = openQuietly()) {
-      group.create(wanted, machines.count(), machines.hosts());
+      group.create(desired, machines.count(), machines.hosts());
     }
     dialogs.attempt(files.name(), this::install);
     run();
@@ -93,8 +93,8 @@ final class GroupScreen {
     if (text.isEmpty()) {
       List<Row> table = table(status.instances());
       text = List.of(new Row("  " + table.getFirst().text(), Style.STRONG));
-      for (GroupStatus.Entry one : status.instances()) {
-        choices.add(new Choice<>(table.get(choices.size() + 1), () -> instance(one.name())));
+      for (GroupStatus.Entry instance : status.instances()) {
+        choices.add(new Choice<>(table.get(choices.size() + 1), () -> instance(instance.name())));
       }
       if (isRelais) {
         choices.add(dialogs.choice(Text.ADD, this::add));
@@ -138,14 +138,14 @@ final class GroupScreen {
     return List.of(dialogs.say(Text.COLUMNS).split(","));
   }
 
-  private List<String> cells(GroupStatus.Entry one) {
+  private List<String> cells(GroupStatus.Entry instance) {
     return List.of(
-        one.name(),
-        Phrases.in(dialogs.language, one.state()),
-        Objects.requireNonNullElse(one.version(), "-"),
-        Phrases.in(dialogs.language, Objects.requireNonNullElse(one.role(), "-")),
-        one.role() == null ? "-" : "" + one.connections(),
-        one.mqtt());
+        instance.name(),
+        Phrases.in(dialogs.language, instance.state()),
+        Objects.requireNonNullElse(instance.version(), "-"),
+        Phrases.in(dialogs.language, Objects.requireNonNullElse(instance.role(), "-")),
+        instance.role() == null ? "-" : "" + instance.connections(),
+        instance.mqtt());
   }
 
   private static Style style(String state) {
@@ -175,7 +175,7 @@ final class GroupScreen {
                 upgrade,
                 dialogs.choice(Text.REMOVE, () -> remove(name)),
                 dialogs.choice(Text.BACK, Dialogs.LEAVE))
-            .filter(one -> isRelais || !one.equals(upgrade))
+            .filter(choice -> isRelais || !choice.equals(upgrade))
             .toList();
     boolean stays = true;
     while (stays && find(name).isPresent()) {
@@ -188,21 +188,23 @@ final class GroupScreen {
   }
 
   private Optional<Instance> find(String name) throws IOException {
-    return instances().stream().filter(one -> one.name().equals(name)).findFirst();
+    return instances().stream().filter(instance -> instance.name().equals(name)).findFirst();
   }
 
   private List<Row> details(String name) {
     List<Row> rows = new ArrayList<>();
-    for (GroupStatus.Entry one : status().instances()) {
-      if (one.name().equals(name)) {
+    for (GroupStatus.Entry instance : status().instances()) {
+      if (instance.name().equals(name)) {
         for (int i = 1; i < head().size(); i++) {
           rows.add(
               new Row(
-                  "%-10s %s".formatted(head().get(i), cells(one).get(i)),
-                  i == 1 ? style(one.state()) : Style.PLAIN));
+                  "%-10s %s".formatted(head().get(i), cells(instance).get(i)),
+                  i == 1 ? style(instance.state()) : Style.PLAIN));
         }
         rows.addAll(
-            Row.of(dialogs.withEntries(Objects.requireNonNullElse(one.problem(), "")), Style.BAD));
+            Row.of(
+                dialogs.withEntries(Objects.requireNonNullElse(instance.problem(), "")),
+                Style.BAD));
       }
     }
     rows.addAll(dialogs.rows(Text.GROUP_FILE, files.file()));
@@ -378,31 +380,31 @@ final class GroupScreen {
     passwords.clear();
   }
 
-  private void disturb(String name, Text what, Change change) throws IOException {
-    dialogs.confirm(title(name, what), dialogs.rows(Text.DISCONNECTS, name), what);
-    change(name, what, change);
+  private void disturb(String name, Text action, Change change) throws IOException {
+    dialogs.confirm(title(name, action), dialogs.rows(Text.DISCONNECTS, name), action);
+    change(name, action, change);
   }
 
-  private void change(String subject, Text what, Change change) throws IOException {
-    var job = new Job(title(subject, what), change);
-    dialogs.choose(job.title, job.make(what), List.of(Text.CONTINUE));
+  private void change(String subject, Text action, Change change) throws IOException {
+    var job = new Job(title(subject, action), change);
+    dialogs.choose(job.title, job.make(action), List.of(Text.CONTINUE));
   }
 
   /// A change that shows its plan first, and offers the dashboard at the end.
-  private void deploy(Text what, Change change) throws IOException {
-    var job = new Job(title(files.name(), what), change);
+  private void deploy(Text action, Change change) throws IOException {
+    var job = new Job(title(files.name(), action), change);
     // For new machines, Terraform's plan is all there is to show, and the change itself shows it.
     boolean createsMachines =
-        what == Text.ADD
+        action == Text.ADD
             ? files.read().provider().isCloud()
-            : instances().stream().anyMatch(one -> one.address().isEmpty());
+            : instances().stream().anyMatch(instance -> instance.address().isEmpty());
     if (!createsMachines) {
       List<Row> plan = job.run(Kind.PLAN);
       plan.addAll(0, dialogs.rows(Text.PLAN));
       dialogs.confirm(job.title, plan, Text.RUN_PLAN);
     }
     // The file has the new instances by then, so adding again would make even more.
-    List<Row> done = job.make(what == Text.ADD ? Text.INSTALL : what);
+    List<Row> done = job.make(action == Text.ADD ? Text.INSTALL : action);
     done.addAll(networkAddress(instances().getFirst()));
     if (dialogs.choose(job.title, done, List.of(entrance(), Text.CONTINUE)) != Text.CONTINUE) {
       dashboard(instances().getFirst().name());
@@ -434,7 +436,8 @@ final class GroupScreen {
     }
 
     List<Row> run(Kind kind) throws IOException {
-      var how = new ManagedGroup.Options(options.version(), options.timeout(), kind == Kind.PLAN);
+      var runOptions =
+          new ManagedGroup.Options(options.version(), options.timeout(), kind == Kind.PLAN);
       while (true) {
         Progress progress = progress(title, kind);
         try {
@@ -442,7 +445,7 @@ final class GroupScreen {
               () -> {
                 stopWatching(
                     options.timeout()); // it would recreate the folder of a destroyed group
-                try (var group = new ManagedGroup(files, progress, how)) {
+                try (var group = new ManagedGroup(files, progress, runOptions)) {
                   change.make(group, remedies);
                   return progress.rows();
                 }
@@ -458,36 +461,36 @@ final class GroupScreen {
     }
 
     private void askHowToGoOn(List<Row> rows, String failure) throws IOException {
-      List<Text> ways = new ArrayList<>(List.of(Text.RETRY, Text.BACK));
+      List<Text> choices = new ArrayList<>(List.of(Text.RETRY, Text.BACK));
       if (failure.contains("add --force")) {
-        ways.add(failure.contains("gone for good") ? Text.FORCE : Text.CONTINUE_ANYWAY);
+        choices.add(failure.contains("gone for good") ? Text.FORCE : Text.CONTINUE_ANYWAY);
       }
       if (failure.contains("add --lost") || failure.contains("of --lost")) {
-        ways.add(Text.NAME_LOST);
+        choices.add(Text.NAME_LOST);
       }
       if (failure.contains("--passphrase-file")) {
-        ways.add(Text.GIVE_PASSPHRASE);
+        choices.add(Text.GIVE_PASSPHRASE);
       }
       if (failure.contains("--package")) {
-        ways.add(Text.GIVE_PACKAGE);
+        choices.add(Text.GIVE_PACKAGE);
       }
       if (failure.startsWith("terraform ")) {
-        ways.add(Text.OTHER_MACHINES);
+        choices.add(Text.OTHER_MACHINES);
       }
-      Text way = dialogs.choose(title, rows, ways);
-      if (way == Text.OTHER_MACHINES) {
+      Text choice = dialogs.choose(title, rows, choices);
+      if (choice == Text.OTHER_MACHINES) {
         try (ManagedGroup group = openQuietly()) {
           group.setVariables(new Form(dialogs, title).changed(group.group()));
         }
       }
       remedies =
           new Remedies(
-              way == Text.FORCE || way == Text.CONTINUE_ANYWAY,
-              way == Text.GIVE_PACKAGE
+              choice == Text.FORCE || choice == Text.CONTINUE_ANYWAY,
+              choice == Text.GIVE_PACKAGE
                   ? dialogs.askPath(title, Text.ASK_PACKAGE, false)
                   : remedies.file,
-              way == Text.NAME_LOST ? new Form(dialogs, title).lostInstances() : remedies.lost,
-              way == Text.GIVE_PASSPHRASE
+              choice == Text.NAME_LOST ? new Form(dialogs, title).lostInstances() : remedies.lost,
+              choice == Text.GIVE_PASSPHRASE
                   ? dialogs.askPath(title, Text.ASK_PASSPHRASE, false)
                   : remedies.passphrase);
     }
@@ -495,8 +498,8 @@ final class GroupScreen {
 
   // ---- for all entries
 
-  private String title(String subject, Text what) {
-    return subject + " | " + dialogs.say(what);
+  private String title(String subject, Text action) {
+    return subject + " | " + dialogs.say(action);
   }
 
   private Progress progress(String title, Kind kind) {
@@ -515,15 +518,15 @@ final class GroupScreen {
   }
 
   private void stopWatching(Duration timeout) {
-    Optional.ofNullable(watch).ifPresent(one -> one.stop(timeout));
+    Optional.ofNullable(watch).ifPresent(running -> running.stop(timeout));
     watch = null;
   }
 
-  private void closeTunnelsExcept(List<Instance> kept) throws IOException {
-    for (Map.Entry<Instance, ManagedGroup> one : Map.copyOf(tunnels).entrySet()) {
-      if (!kept.contains(one.getKey())) {
-        tunnels.remove(one.getKey());
-        one.getValue().close();
+  private void closeTunnelsExcept(List<Instance> remaining) throws IOException {
+    for (Map.Entry<Instance, ManagedGroup> tunnel : Map.copyOf(tunnels).entrySet()) {
+      if (!remaining.contains(tunnel.getKey())) {
+        tunnels.remove(tunnel.getKey());
+        tunnel.getValue().close();
       }
     }
   }

@@ -11,8 +11,8 @@ enum Language {
 
   final String ownName;
 
-  Language(String ownName) {
-    this.ownName = ownName;
+  Language(String nativeName) {
+    this.ownName = nativeName;
   }
 
   /// Reads the variables itself, because Java ignores a locale that is not installed.

@@ -78,7 +78,8 @@ final class Progress implements Dialog {
       task.cancel(true);
     }
     if (task.state() == Future.State.SUCCESS) {
-      answers.forEach((question, answer) -> answer.ifPresent(one -> passwords.put(question, one)));
+      answers.forEach(
+          (question, answer) -> answer.ifPresent(password -> passwords.put(question, password)));
       return task.resultNow();
     }
     passwords.clear();
@@ -109,10 +110,11 @@ final class Progress implements Dialog {
   private synchronized List<Row> current() {
     List<Row> all = rows();
     begunNanos.forEach(
-        (step, begun) ->
+        (step, startNanos) ->
             all.add(
                 new Row(
-                    line("...", step, Duration.ofNanos(System.nanoTime() - begun)), Style.STRONG)));
+                    line("...", step, Duration.ofNanos(System.nanoTime() - startNanos)),
+                    Style.STRONG)));
     return all.isEmpty() ? dialogs.rows(Text.WAIT) : all;
   }
 
@@ -192,10 +194,10 @@ final class Progress implements Dialog {
 
   /// Empty if the user goes back.
   private <T> Optional<T> ask(Callable<T> dialog) {
-    var question = new FutureTask<>(dialog);
-    questions.add(question);
+    var prompt = new FutureTask<>(dialog);
+    questions.add(prompt);
     try {
-      return Optional.of(question.get());
+      return Optional.of(prompt.get());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {

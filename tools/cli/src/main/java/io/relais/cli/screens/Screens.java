@@ -69,7 +69,9 @@ public final class Screens {
 
   private void chooseLanguage() throws IOException {
     List<Choice<Language>> all =
-        Stream.of(Language.values()).map(one -> new Choice<>(new Row(one.ownName), one)).toList();
+        Stream.of(Language.values())
+            .map(language -> new Choice<>(new Row(language.ownName), language))
+            .toList();
     dialogs.language =
         dialogs.choose(() -> new Page<>(dialogs.say(Text.LANGUAGE), List.of(), false, all));
   }

@@ -103,9 +103,11 @@ final class Tty {
 
   Size size() throws IOException {
     if (System.nanoTime() - nextMeasureNanos >= 0) {
-      Matcher told = Pattern.compile("([1-9]\\d*) ([1-9]\\d*)").matcher(stty("size"));
-      if (told.matches()) { // a serial line says 0 0
-        var now = new Size(Integer.parseInt(told.group(2)), Integer.parseInt(told.group(1)));
+      Matcher reportedSize = Pattern.compile("([1-9]\\d*) ([1-9]\\d*)").matcher(stty("size"));
+      if (reportedSize.matches()) { // a serial line says 0 0
+        var now =
+            new Size(
+                Integer.parseInt(reportedSize.group(2)), Integer.parseInt(reportedSize.group(1)));
         shown = now.equals(size) ? shown : List.of();
         size = now;
       }
@@ -181,23 +183,23 @@ final class Tty {
         new ProcessBuilder(Stream.concat(Stream.of("stty"), Stream.of(arguments)).toList())
             .redirectInput(ProcessBuilder.Redirect.INHERIT)
             .redirectErrorStream(true);
-    String said = "";
+    String outputText = "";
     for (int attempt = 0; attempt < 3; attempt++) {
       try {
         Process process = program.start();
         try (var output = process.inputReader()) {
-          said = output.readAllAsString().strip();
+          outputText = output.readAllAsString().strip();
         }
         if (process.onExit().join().exitValue() == 0) {
-          return said;
+          return outputText;
         }
       } catch (IOException e) {
-        said = String.valueOf(e.getMessage());
+        outputText = String.valueOf(e.getMessage());
       }
     }
     throw new IOException(
         "Cannot control this terminal with stty ("
-            + said
+            + outputText
             + "). Use the commands in `relais manager --help`");
   }
 }

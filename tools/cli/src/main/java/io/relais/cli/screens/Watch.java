@@ -39,9 +39,9 @@ final class Watch {
           group.provider(),
           group.instances().stream()
               .map(
-                  one ->
+                  instance ->
                       new GroupStatus.Entry(
-                          one.name(), NOT_YET_KNOWN, null, null, "", null, 0, null))
+                          instance.name(), NOT_YET_KNOWN, null, null, "", null, 0, null))
               .toList(),
           null);
     } catch (IOException e) {
@@ -59,7 +59,7 @@ final class Watch {
         while (!isStopped && group.group().equals(files.read())) {
           status = group.status();
           pause(
-              status.instances().stream().allMatch(one -> one.problem() == null)
+              status.instances().stream().allMatch(instance -> instance.problem() == null)
                   ? PAUSE
                   : PAUSE_AFTER_PROBLEM);
         }

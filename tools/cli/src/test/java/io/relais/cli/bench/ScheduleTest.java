@@ -79,11 +79,14 @@ class ScheduleTest {
     assertThat(released).hasSize((int) schedule.total()).doesNotHaveDuplicates();
     for (int p = 0; p < publishers; p++) {
       int publisher = p;
-      List<Due> own = released.stream().filter(due -> due.publisher() == publisher).toList();
-      assertThat(schedule.count(p)).isEqualTo(own.size());
+      List<Due> publisherMessages =
+          released.stream().filter(due -> due.publisher() == publisher).toList();
+      assertThat(schedule.count(p)).isEqualTo(publisherMessages.size());
       assertThat(schedule.firstMeasured(p))
           .isEqualTo(
-              own.stream().filter(d -> schedule.index(publisher, d.sequence()) < warmUp).count());
+              publisherMessages.stream()
+                  .filter(d -> schedule.index(publisher, d.sequence()) < warmUp)
+                  .count());
     }
   }
 

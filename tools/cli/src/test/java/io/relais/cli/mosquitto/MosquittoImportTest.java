@@ -173,28 +173,28 @@ class MosquittoImportTest {
   void an_empty_file_is_a_broker_for_this_machine_and_a_port_one_for_all() throws IOException {
     Configuration local = checked(imported("# nothing\n"));
     Configuration open = checked(imported("port 1884\n"));
-    Configuration told = checked(imported("listener 1885 ::1\nallow_anonymous true\n"));
+    Configuration explicit = checked(imported("listener 1885 ::1\nallow_anonymous true\n"));
 
     assertThat(local.listeners())
         .singleElement()
         .satisfies(
-            one -> {
-              assertThat(one.bind()).isEqualTo("127.0.0.1:1883");
-              assertThat(one.allowAnonymous()).isTrue();
+            listener -> {
+              assertThat(listener.bind()).isEqualTo("127.0.0.1:1883");
+              assertThat(listener.allowAnonymous()).isTrue();
             });
     assertThat(open.listeners())
         .singleElement()
         .satisfies(
-            one -> {
-              assertThat(one.bind()).isEqualTo("0.0.0.0:1884");
-              assertThat(one.allowAnonymous()).isFalse();
+            listener -> {
+              assertThat(listener.bind()).isEqualTo("0.0.0.0:1884");
+              assertThat(listener.allowAnonymous()).isFalse();
             });
-    assertThat(told.listeners())
+    assertThat(explicit.listeners())
         .singleElement()
         .satisfies(
-            one -> {
-              assertThat(one.bind()).isEqualTo("[::1]:1885");
-              assertThat(one.allowAnonymous()).isTrue();
+            listener -> {
+              assertThat(listener.bind()).isEqualTo("[::1]:1885");
+              assertThat(listener.allowAnonymous()).isTrue();
             });
   }
 
@@ -367,14 +367,14 @@ class MosquittoImportTest {
 
     assertThat(bridge(imported, "up").topics())
         .map(
-            one ->
+            topic ->
                 "%s %s %d %s %s"
                     .formatted(
-                        one.filter(),
-                        one.direction(),
-                        one.qos(),
-                        one.localPrefix(),
-                        one.remotePrefix()))
+                        topic.filter(),
+                        topic.direction(),
+                        topic.qos(),
+                        topic.localPrefix(),
+                        topic.remotePrefix()))
         .containsExactly(
             "c/# OUT 1 here/ null",
             "d/# IN 1 null there/",

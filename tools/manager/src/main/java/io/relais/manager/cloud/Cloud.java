@@ -68,7 +68,7 @@ public final class Cloud {
   /// Whether Terraform may have created anything for this group.
   public static boolean wasUsed(GroupFiles files, Group group) {
     return (group.provider().isCloud()
-            && group.instances().stream().anyMatch(one -> one.host() != null))
+            && group.instances().stream().anyMatch(instance -> instance.host() != null))
         || Files.exists(CloudMachines.file(files))
         || Files.exists(files.folder().resolve("terraform/terraform.tfstate"));
   }
@@ -113,11 +113,11 @@ public final class Cloud {
   private void makePlan(
       List<String> machines, boolean destroys, Predicate<String> mayDelete, boolean force)
       throws IOException {
-    for (Instance one : group.instances()) {
-      if (one.host() != null && !had(one.name())) {
+    for (Instance instance : group.instances()) {
+      if (instance.host() != null && !had(instance.name())) {
         giveUp(
-            one.name(),
-            one.address(),
+            instance.name(),
+            instance.address(),
             "is not in " + CloudMachines.file(files) + ". Restore that folder",
             mayDelete,
             force);
@@ -194,7 +194,7 @@ public final class Cloud {
 
   /// Only `--force` lets the manager forget a machine that may still cost money.
   private void giveUp(
-      String name, String address, String why, Predicate<String> mayDelete, boolean force)
+      String name, String address, String reason, Predicate<String> mayDelete, boolean force)
       throws IOException {
     if (!force || !mayDelete.test(name)) {
       throw new IOException(
@@ -202,7 +202,7 @@ public final class Cloud {
               .formatted(
                   name,
                   address,
-                  why,
+                  reason,
                   mayDelete.test(name)
                       ? ". Or delete the machine in the cloud's console, and add --force"
                       : ""));
@@ -264,29 +264,32 @@ public final class Cloud {
   }
 
   private void writeConfiguration(List<String> machines) throws IOException {
-    Group.Terraform wanted =
+    Group.Terraform settings =
         Objects.requireNonNullElse(group.terraform(), new Group.Terraform(null, null));
     Home.createPrivate(folder);
-    Path module = wanted.module() == null ? scaleway() : Path.of(wanted.module());
+    Path module = settings.module() == null ? scaleway() : Path.of(settings.module());
     if (!Files.isDirectory(module)) {
       throw new IOException(
           "The module %s is not a folder; correct terraform.module in %s"
               .formatted(module, files.file()));
     }
     ObjectNode call =
-        wanted.variables() == null ? Json.MAPPER.createObjectNode() : wanted.variables().deepCopy();
+        settings.variables() == null
+            ? Json.MAPPER.createObjectNode()
+            : settings.variables().deepCopy();
     // Terraform would copy a module with an absolute path, which breaks the paths in it.
     String source = folder.toRealPath().relativize(module.toRealPath()).toString();
     call.put("source", source.startsWith("../") ? source : "./" + source)
         .put("group", files.name())
         .put("ssh_public_key", publicKey());
     machines.forEach(call.putArray("names")::add);
-    if (wanted.module() == null && group.dashboard() != Group.Dashboard.HTTPS) {
+    if (settings.module() == null && group.dashboard() != Group.Dashboard.HTTPS) {
       call.remove(Group.DASHBOARD_FROM);
     }
-    if (wanted.module() == null
+    if (settings.module() == null
         && !call.has("client_ports")
-        && group.instances().stream().allMatch(one -> group.hasTls(one) && !group.hasPlain(one))) {
+        && group.instances().stream()
+            .allMatch(instance -> group.hasTls(instance) && !group.hasPlain(instance))) {
       call.putArray("client_ports").add(Instance.Ports.MQTT_TLS).add(Instance.Ports.WEBSOCKET_TLS);
     }
     PrivateFile.replace(
@@ -389,7 +392,11 @@ public final class Cloud {
       Group located =
           group.withInstances(
               group.instances().stream()
-                  .map(one -> machines.has(one.name()) ? on(machines.path(one.name()), one) : one)
+                  .map(
+                      instance ->
+                          machines.has(instance.name())
+                              ? on(machines.path(instance.name()), instance)
+                              : instance)
                   .toList());
       PrivateFile.replace(CloudMachines.file(files), machines.toPrettyString());
       return located;
@@ -398,39 +405,40 @@ public final class Cloud {
     }
   }
 
-  private static Instance on(JsonNode machine, Instance one) {
+  private static Instance on(JsonNode machine, Instance instance) {
     for (String field : List.of("id", "host", "address")) {
       Group.require(
-          !machine.path(field).asString("").isEmpty(), "it has no " + field + " for " + one.name());
+          !machine.path(field).asString("").isEmpty(),
+          "it has no " + field + " for " + instance.name());
     }
     return new Instance(
-        one.name(),
+        instance.name(),
         machine.path("host").asString(),
         machine.path("address").asString(),
         machine.hasNonNull("cluster_address") ? machine.path("cluster_address").asString("") : null,
-        one.ports(),
-        one.settings());
+        instance.ports(),
+        instance.settings());
   }
 
   /// Waits until a new machine answers SSH and has finished its setup.
-  public void awaitBoot(Installation one, Duration timeout) throws IOException {
+  public void awaitBoot(Installation node, Duration timeout) throws IOException {
     Path booted =
         files
             .folder()
             .resolve(
                 "booted-"
-                    + ShortHash.of(CloudMachines.id(CloudMachines.read(files).path(one.name()))));
+                    + ShortHash.of(CloudMachines.id(CloudMachines.read(files).path(node.name()))));
     if (Files.exists(booted)) {
       return;
     }
     steps.step(
-        one,
+        node,
         "wait for the machine",
         () -> {
           // If the time runs out, the call says why the machine does not answer.
-          var _ = steps.await(timeout, () -> answers(one.name()));
-          one.callLong(
-              null, "await_boot", Objects.requireNonNullElse(one.instance.clusterAddress(), ""));
+          var _ = steps.await(timeout, () -> answers(node.name()));
+          node.callLong(
+              null, "await_boot", Objects.requireNonNullElse(node.instance.clusterAddress(), ""));
           Home.touch(booted);
         });
   }

@@ -31,11 +31,11 @@ public record Preflight(GroupFiles files, Group group, PackageCache packages, St
     }
     Path work = Files.createTempDirectory(Home.createPrivate(files.home().cache()), ".check");
     try {
-      for (ObjectNode one : settings) {
-        if (!one.isEmpty()
-            && !one.has("plugins")
+      for (ObjectNode instanceSettings : settings) {
+        if (!instanceSettings.isEmpty()
+            && !instanceSettings.has("plugins")
             && PackageCache.version(packageId).equals(ownVersion)) {
-          checkSettings(one, work);
+          checkSettings(instanceSettings, work);
         }
       }
       return checkPackage(
@@ -63,13 +63,14 @@ public record Preflight(GroupFiles files, Group group, PackageCache packages, St
             "-c",
             file.toString());
     check.environment().keySet().removeIf(name -> name.startsWith("RELAIS_"));
-    Programs.Result said =
+    Programs.Result result =
         Programs.run(check, InputStream.nullInputStream(), Programs.SHORT_TIMEOUT, _ -> {});
-    if (said.code() != WRONG_CONFIGURATION) {
-      said.orFail();
+    if (result.code() != WRONG_CONFIGURATION) {
+      result.orFail();
     }
     List<String> mistakes =
-        said.err()
+        result
+            .err()
             .lines()
             .filter(line -> line.startsWith(file + ":"))
             .map(line -> line.replaceFirst("^.*?relais\\.yaml:[\\d:]* ", ""))

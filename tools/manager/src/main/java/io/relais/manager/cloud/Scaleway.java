@@ -19,13 +19,13 @@ public final class Scaleway {
   private Scaleway() {}
 
   /// Looks where the provider will look, because its own error comes late and gives no advice.
-  public static void requireCredentials(Map<String, String> given) throws IOException {
+  public static void requireCredentials(Map<String, String> environment) throws IOException {
     String configuration =
-        given.getOrDefault(
+        environment.getOrDefault(
             "SCW_CONFIG_PATH",
-            given.getOrDefault("XDG_CONFIG_HOME", given.get("HOME") + "/.config")
+            environment.getOrDefault("XDG_CONFIG_HOME", environment.get("HOME") + "/.config")
                 + "/scw/config.yaml");
-    if (given.getOrDefault("SCW_SECRET_KEY", "").isEmpty()
+    if (environment.getOrDefault("SCW_SECRET_KEY", "").isEmpty()
         && !Files.exists(Path.of(configuration))) {
       throw new IOException(
           """

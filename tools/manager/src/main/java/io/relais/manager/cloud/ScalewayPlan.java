@@ -47,7 +47,9 @@ public record ScalewayPlan(TerraformPlan plan) {
 
   private List<Machine> machines(String actions) {
     return plan.after(SERVER, actions)
-        .map(one -> new Machine(one.path("type").asString(""), one.path("image").asString("")))
+        .map(
+            server ->
+                new Machine(server.path("type").asString(""), server.path("image").asString("")))
         .toList();
   }
 

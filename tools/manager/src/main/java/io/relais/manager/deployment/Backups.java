@@ -39,11 +39,12 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
   /// @param target a file or a folder; null: the group's folder for backups
   /// @return the file
   public Path take(Installation from, @Nullable Path target) throws IOException {
-    Path place = target == null ? Home.createPrivate(files.backups()) : target.toAbsolutePath();
+    Path destination =
+        target == null ? Home.createPrivate(files.backups()) : target.toAbsolutePath();
     Path file =
-        Files.isDirectory(place)
-            ? place.resolve(files.name() + "-" + timestamp(steps) + ".zip")
-            : place;
+        Files.isDirectory(destination)
+            ? destination.resolve(files.name() + "-" + timestamp(steps) + ".zip")
+            : destination;
     Group.require(
         Files.isDirectory(file.resolveSibling(".")), "the folder of " + file + " does not exist");
     steps.step(from, "back up the data to " + file, () -> download(from, file));

@@ -59,13 +59,13 @@ public final class Deployment {
     this.secrets = secrets;
     // The last node of a cluster stays a cluster, because its data is that of one.
     clustered = fleet.all.size() > 1 || fleet.all.getFirst().seen().clustered();
-    for (Installation one : fleet.all) {
-      wanted.put(one, Release.of(group, one.instance, one.base, one.data, clustered, secrets));
+    for (Installation node : fleet.all) {
+      wanted.put(node, Release.of(group, node.instance, node.base, node.data, clustered, secrets));
     }
   }
 
-  Release release(Installation of) {
-    return requireNonNull(wanted.get(of));
+  Release release(Installation node) {
+    return requireNonNull(wanted.get(node));
   }
 
   /// Changes nothing.
@@ -85,8 +85,8 @@ public final class Deployment {
             .map(Instance::name)
             .toList();
     List<Installation> known =
-        fleet.all.stream().filter(one -> members.contains(one.name())).toList();
-    List<Installation> wiped = known.stream().filter(one -> !one.seen().joined()).toList();
+        fleet.all.stream().filter(node -> members.contains(node.name())).toList();
+    List<Installation> wiped = known.stream().filter(node -> !node.seen().joined()).toList();
     if (wiped.size() < known.size()
         && 2 * wiped.size() >= members.size()
         && RebuildProgress.read(files) == RebuildProgress.NONE
@@ -99,15 +99,15 @@ public final class Deployment {
 
   public void checkMachines() throws IOException {
     steps.each(
-        fleet.all.stream().filter(one -> !one.seen().isRunning()).toList(),
-        one -> steps.step(one, "check the machine", () -> checkMachine(one)));
+        fleet.all.stream().filter(node -> !node.seen().isRunning()).toList(),
+        node -> steps.step(node, "check the machine", () -> checkMachine(node)));
   }
 
   /// A slip in the file must not cost a node.
   private void checkMember(String name, JsonNode member) throws IOException {
     Instance listed =
         group.instances().stream()
-            .filter(one -> one.name().equals(name))
+            .filter(instance -> instance.name().equals(name))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -124,14 +124,14 @@ public final class Deployment {
     }
   }
 
-  private void checkMachine(Installation one) throws IOException {
-    one.ask("require_free");
+  private void checkMachine(Installation node) throws IOException {
+    node.ask("require_free");
     List<String> problems = new ArrayList<>();
-    for (Doctor.Finding finding : Doctor.check(one.host, release(one).ports(), one.data, true)) {
+    for (Doctor.Finding finding : Doctor.check(node.host, release(node).ports(), node.data, true)) {
       if (finding.isProblem()) {
         problems.add(finding.sentence());
       } else if (!finding.fix().isEmpty()) {
-        steps.dialog.tell("warning: " + one.name() + ": " + finding.sentence());
+        steps.dialog.tell("warning: " + node.name() + ": " + finding.sentence());
       }
     }
     if (!problems.isEmpty()) {
@@ -157,11 +157,11 @@ public final class Deployment {
     backUp();
     List<Installation> down = new ArrayList<>();
     Map<Installation, String> outdated = new HashMap<>();
-    for (Installation one : fleet.all) {
-      if (!one.seen().isRunning() || becomesCluster(one) || isStuck(one)) {
-        down.add(one);
-      } else if (!isCurrent(one)) {
-        outdated.put(one, release(one).id());
+    for (Installation node : fleet.all) {
+      if (!node.seen().isRunning() || becomesCluster(node) || isStuck(node)) {
+        down.add(node);
+      } else if (!isCurrent(node)) {
+        outdated.put(node, release(node).id());
       }
     }
     bringUp(down, outdated.keySet());
@@ -179,17 +179,17 @@ public final class Deployment {
       throw new IOException(
           "Only the nodes of a Relais cluster have certificates; this group has none");
     }
-    for (Installation one : fleet.all) {
-      if (!isCurrent(one)) {
+    for (Installation node : fleet.all) {
+      if (!isCurrent(node)) {
         throw new IOException(
-            one.name() + " does not match the group's file; run `relais manager apply` first");
+            node.name() + " does not match the group's file; run `relais manager apply` first");
       }
     }
   }
 
   /// Returns when the running nodes use them for new connections.
-  void writeCertificates(String what) throws IOException {
-    steps.each(fleet.all, one -> steps.step(one, what, () -> one.configure(release(one))));
+  void writeCertificates(String stepTitle) throws IOException {
+    steps.each(fleet.all, node -> steps.step(node, stepTitle, () -> node.configure(release(node))));
     steps.step(
         "wait until the nodes have loaded the certificates", () -> steps.pause(READS_FILES_EACH));
   }
@@ -199,13 +199,13 @@ public final class Deployment {
         group.image(), "Relais " + PackageCache.version(requireNonNull(group.packageId())));
   }
 
-  private void install(Installation on, String id) throws IOException {
+  private void install(Installation node, String id) throws IOException {
     if (group.image() != null) {
-      on.callLong(null, "pull", id, group.image());
+      node.callLong(null, "pull", id, group.image());
       return;
     }
     Path file = packages.file(id);
-    on.callLong(
+    node.callLong(
         file,
         group.software() == Group.Software.DOCKER && PackageCache.isArchive(file)
             ? "import_archive"
@@ -216,7 +216,7 @@ public final class Deployment {
   /// Only before the first node changes, so that further attempts do not push this backup out.
   private void backUp() throws IOException {
     List<Installation> old =
-        fleet.all.stream().filter(one -> !one.seen().good().isEmpty()).toList();
+        fleet.all.stream().filter(node -> !node.seen().good().isEmpty()).toList();
     if (group.image() != null || old.isEmpty() || !old.stream().allMatch(this::needsBackup)) {
       return;
     }
@@ -224,7 +224,7 @@ public final class Deployment {
       fleet.ensureKey();
       new Backups(files, steps, secrets).takeAutomatic(fleet.anyUp());
     } else if (group.provider() != Group.Provider.LOCAL
-        && old.stream().allMatch(one -> one.seen().process().equals("stopped"))) {
+        && old.stream().allMatch(node -> node.seen().process().equals("stopped"))) {
       throw new IOException(
           "The group is stopped, so no backup can be made; run `relais manager start` first");
     } else {
@@ -232,79 +232,80 @@ public final class Deployment {
     }
   }
 
-  private void ensureDocker(Installation one) throws IOException {
-    String wanted = Objects.requireNonNullElse(group.dockerVersion(), "");
-    String state = one.ask("docker_state", wanted);
-    Steps.Action install = () -> one.callLong(null, "install_docker", wanted);
+  private void ensureDocker(Installation node) throws IOException {
+    String desiredVersion = Objects.requireNonNullElse(group.dockerVersion(), "");
+    String state = node.ask("docker_state", desiredVersion);
+    Steps.Action install = () -> node.callLong(null, "install_docker", desiredVersion);
     if (state.endsWith("missing")) {
-      steps.step(one, "install Docker", install);
-      String got = wanted.isEmpty() || steps.isDry ? wanted : one.ask("docker_version");
-      if (!got.endsWith(wanted)) {
+      steps.step(node, "install Docker", install);
+      String installedVersion =
+          desiredVersion.isEmpty() || steps.isDry ? desiredVersion : node.ask("docker_version");
+      if (!installedVersion.endsWith(desiredVersion)) {
         steps.dialog.tell(
             "warning: %s got Docker %s, because apt does not offer %s; delete docker-version from %s"
-                .formatted(one.name(), got, wanted, files.file()));
+                .formatted(node.name(), installedVersion, desiredVersion, files.file()));
       }
     } else if (state.endsWith("held")) {
-      steps.step(one, "allow security updates for Docker", install);
+      steps.step(node, "allow security updates for Docker", install);
     } else if (state.endsWith("stopped")) {
-      steps.step(one, "start Docker", install);
+      steps.step(node, "start Docker", install);
     }
   }
 
-  private void installPackage(Installation one) throws IOException {
-    Release release = release(one);
-    if (!one.seen().claimed()) {
-      steps.step(one, "create " + one.base, () -> one.call("claim"));
+  private void installPackage(Installation node) throws IOException {
+    Release release = release(node);
+    if (!node.seen().claimed()) {
+      steps.step(node, "create " + node.base, () -> node.call("claim"));
     }
-    if (!one.seen().packages().contains(release.packageId())) {
-      steps.step(one, "install " + program(), () -> install(one, release.packageId()));
+    if (!node.seen().packages().contains(release.packageId())) {
+      steps.step(node, "install " + program(), () -> install(node, release.packageId()));
     }
   }
 
-  private void configure(Installation one) throws IOException {
-    if (!isConfigured(one)) {
+  private void configure(Installation node) throws IOException {
+    if (!isConfigured(node)) {
       steps.step(
-          one,
+          node,
           clustered ? "write configuration and certificate" : "write the configuration",
-          () -> one.configure(release(one)));
+          () -> node.configure(release(node)));
     }
   }
 
-  private boolean isConfigured(Installation one) {
-    return one.seen().stamps().contains(release(one).stamp());
+  private boolean isConfigured(Installation node) {
+    return node.seen().stamps().contains(release(node).stamp());
   }
 
-  private boolean isCurrent(Installation one) {
-    return one.seen().current().equals(release(one).id());
+  private boolean isCurrent(Installation node) {
+    return node.seen().current().equals(release(node).id());
   }
 
-  private boolean becomesCluster(Installation one) {
-    return clustered && !one.seen().clustered() && !one.seen().current().isEmpty();
+  private boolean becomesCluster(Installation node) {
+    return clustered && !node.seen().clustered() && !node.seen().current().isEmpty();
   }
 
-  private boolean needsBackup(Installation one) {
-    return becomesCluster(one) || !one.seen().packageId().equals(release(one).packageId());
+  private boolean needsBackup(Installation node) {
+    return becomesCluster(node) || !node.seen().packageId().equals(release(node).packageId());
   }
 
   /// It runs with other files and has never become ready, so waiting will not help. One that has
   /// worked with them may only be slow.
-  private boolean isStuck(Installation one) throws IOException {
-    return !(isCurrent(one) && isConfigured(one))
-        && !one.seen().current().equals(one.seen().good())
-        && one.health().equals(Installation.SILENT);
+  private boolean isStuck(Installation node) throws IOException {
+    return !(isCurrent(node) && isConfigured(node))
+        && !node.seen().current().equals(node.seen().good())
+        && node.health().equals(Installation.SILENT);
   }
 
   /// Starts nodes together, because none is ready without a majority. Then tests the group, before
   /// any running node is touched.
   private void bringUp(List<Installation> down, Set<Installation> outdated) throws IOException {
     Installation single = fleet.all.stream().filter(this::becomesCluster).findFirst().orElse(null);
-    boolean forms = single != null;
+    boolean formsCluster = single != null;
     if (single != null) {
       startNewcomers(single, down);
     }
     try {
       steps.each(single == null ? down : List.of(single), this::start);
-      if (forms || down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
+      if (formsCluster || down.size() == fleet.all.size() || Fleet.firstUp(fleet.all) == null) {
         steps.step(clustered ? "wait for the cluster" : "wait until ready", fleet::awaitAny);
       }
       if (group.image() != null) {
@@ -312,9 +313,9 @@ public final class Deployment {
       }
       fleet.ensureKey();
       Set<String> members = fleet.members().keySet();
-      for (Installation one : fleet.all) {
-        if (!forms && !members.isEmpty() && !members.contains(one.name())) {
-          fleet.join(one);
+      for (Installation node : fleet.all) {
+        if (!formsCluster && !members.isEmpty() && !members.contains(node.name())) {
+          fleet.join(node);
         }
       }
       fleet.undrain();
@@ -334,64 +335,65 @@ public final class Deployment {
       throw fleet.goBack(
           fleet.all.stream()
               .filter(
-                  one -> !outdated.contains(one) && !one.seen().good().equals(release(one).id()))
+                  node ->
+                      !outdated.contains(node) && !node.seen().good().equals(release(node).id()))
               .toList(),
           e);
     }
   }
 
-  private void start(Installation one) throws IOException {
-    steps.step(one, "start", () -> one.call("activate", release(one).id()));
+  private void start(Installation node) throws IOException {
+    steps.step(node, "start", () -> node.call("activate", release(node).id()));
   }
 
   /// A single node keeps serving until it can reach the nodes that will form a cluster with it.
   private void startNewcomers(Installation single, List<Installation> down) throws IOException {
     steps.each(
-        fleet.all.stream().filter(one -> one != single).toList(),
-        one -> {
-          if (down.contains(one)) {
-            start(one);
+        fleet.all.stream().filter(node -> node != single).toList(),
+        node -> {
+          if (down.contains(node)) {
+            start(node);
           }
-          steps.step(single, "connect to " + one.name(), () -> fleet.awaitReachable(single, one));
+          steps.step(single, "connect to " + node.name(), () -> fleet.awaitReachable(single, node));
         });
   }
 
-  private void finish(Installation one) throws IOException {
+  private void finish(Installation node) throws IOException {
     if (!steps.isDry) {
-      one.call("approve");
+      node.call("approve");
     }
-    if (group.hasPlain(one.instance)) {
-      connect(one, one.instance.ports().mqtt(), null);
+    if (group.hasPlain(node.instance)) {
+      connect(node, node.instance.ports().mqtt(), null);
     }
-    if (group.hasTls(one.instance)) {
-      connect(one, Instance.Ports.MQTT_TLS, secrets.devicesAuthority().certificatePem());
+    if (group.hasTls(node.instance)) {
+      connect(node, Instance.Ports.MQTT_TLS, secrets.devicesAuthority().certificatePem());
     }
-    String dashboard = group.dashboardUrl(one.instance);
+    String dashboard = group.dashboardUrl(node.instance);
     if (dashboard != null) {
-      String authority = secrets.devicesAuthority().certificatePem();
+      String caPem = secrets.devicesAuthority().certificatePem();
       connectFromHere(
-          one,
+          node,
           dashboard,
-          () -> steps.surroundings.connectToDashboard(URI.create(dashboard), authority));
+          () -> steps.surroundings.connectToDashboard(URI.create(dashboard), caPem));
     }
   }
 
-  private void connect(Installation one, int port, @Nullable String authority) {
-    String where = Instance.joined(one.instance.address(), port);
+  private void connect(Installation node, int port, @Nullable String caPem) {
+    String where = Instance.joined(node.instance.address(), port);
     connectFromHere(
-        one,
+        node,
         where,
         () -> {
-          if (steps.surroundings.connect(one.instance.address(), port, authority)
+          if (steps.surroundings.connect(node.instance.address(), port, caPem)
               && group.provider() != Group.Provider.LOCAL) {
             steps.dialog.tell("warning: " + where + " accepts clients without a password");
           }
         });
   }
 
-  private void connectFromHere(Installation one, String where, Steps.Action connect) {
+  private void connectFromHere(Installation node, String where, Steps.Action connect) {
     try {
-      steps.step(one, "connect to " + where + " from here", connect);
+      steps.step(node, "connect to " + where + " from here", connect);
     } catch (IOException e) { // behind a jump host, that is as it should be
       steps.dialog.tell(
           "warning: "

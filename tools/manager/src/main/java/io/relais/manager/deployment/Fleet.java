@@ -52,10 +52,10 @@ public final class Fleet {
   }
 
   /// The first of these nodes that works; null: none does.
-  static @Nullable Installation firstUp(List<Installation> some) throws IOException {
-    for (Installation one : some) {
-      if (one.isUp()) {
-        return one;
+  static @Nullable Installation firstUp(List<Installation> nodes) throws IOException {
+    for (Installation node : nodes) {
+      if (node.isUp()) {
+        return node;
       }
     }
     return null;
@@ -79,42 +79,42 @@ public final class Fleet {
   }
 
   /// For nodes that cannot become ready yet. Watches them long enough to see a start fail.
-  public void requireRunning(List<Installation> some) throws IOException {
+  public void requireRunning(List<Installation> nodes) throws IOException {
     steps.pause(FAILED_START_TIME);
-    requireNoFailure(some);
+    requireNoFailure(nodes);
   }
 
-  private static void requireNoFailure(List<Installation> some) throws IOException {
-    for (Installation one : some) {
-      if (one.ask("process").equals("failed")) {
-        throw one.failure("failed to start");
+  private static void requireNoFailure(List<Installation> nodes) throws IOException {
+    for (Installation node : nodes) {
+      if (node.ask("process").equals("failed")) {
+        throw node.failure("failed to start");
       }
     }
   }
 
   /// Like [#awaitReady], for nodes whose data may lack the manager's API key.
-  public void awaitStarted(List<Installation> some) throws IOException {
-    await(some, () -> firstUp(some) == null ? some.getFirst() : null);
+  public void awaitStarted(List<Installation> nodes) throws IOException {
+    await(nodes, () -> firstUp(nodes) == null ? nodes.getFirst() : null);
     ensureKey();
-    awaitReady(some);
+    awaitReady(nodes);
   }
 
   /// Waits until these nodes work, vote, and have caught up.
-  void awaitReady(List<Installation> some) throws IOException {
+  void awaitReady(List<Installation> targets) throws IOException {
     await(
-        some,
+        targets,
         () -> {
-          for (Installation one : some) {
-            if (!one.isUp()) {
-              return one;
+          for (Installation node : targets) {
+            if (!node.isUp()) {
+              return node;
             }
           }
-          if (!some.getFirst().isRelais) {
+          if (!targets.getFirst().isRelais) {
             return null;
           }
-          Map<String, JsonNode> nodes = some.getFirst().nodes();
-          return some.stream()
-              .filter(one -> !hasCaughtUp(nodes.get(one.name())))
+          Map<String, JsonNode> nodes = targets.getFirst().nodes();
+          return targets.stream()
+              .filter(node -> !hasCaughtUp(nodes.get(node.name())))
               .findFirst()
               .orElse(null);
         });
@@ -140,29 +140,29 @@ public final class Fleet {
   /// to the others.
   private void await(List<Installation> watched, Late late) throws IOException {
     var watch = new Watch(watched);
-    boolean isThere =
+    boolean isDone =
         steps.await(
             timeout,
             () -> {
               watch.poll();
               return late.find() == null;
             });
-    Installation still = isThere ? null : late.find();
-    if (still != null) {
+    Installation pendingNode = isDone ? null : late.find();
+    if (pendingNode != null) {
       List<BlockedPort> blocked = blockedPorts();
       if (blocked.stream().anyMatch(BlockedPort::affectsNewNode)) {
         throw BlockedPort.failure(blocked);
       }
-      int port = still.instance.ports().cluster();
+      int port = pendingNode.instance.ports().cluster();
       String advice =
           blocked.isEmpty()
               ? "Check that the instances can reach each other on ports %d and %d"
                   .formatted(port, port + Instance.Ports.LOG_OFFSET)
               : BlockedPort.failure(blocked).getMessage();
-      if (blocked.isEmpty() && still.seen().joined()) {
+      if (blocked.isEmpty() && pendingNode.seen().joined()) {
         advice += ". If half of them have lost their data, run `relais manager recover`";
       }
-      throw still.failure(
+      throw pendingNode.failure(
           "is not ready after %d s (--timeout)%s"
               .formatted(timeout.toSeconds(), all.size() == 1 ? "" : ". " + advice));
     }
@@ -253,10 +253,10 @@ public final class Fleet {
     if ((given != null && signIn(api, given)) || signIn(api, secrets.firstPassword())) {
       return;
     }
-    String asked = given == null ? steps.dialog.adminPassword() : null;
-    if (asked == null || !signIn(api, asked)) {
+    String typedPassword = given == null ? steps.dialog.adminPassword() : null;
+    if (typedPassword == null || !signIn(api, typedPassword)) {
       throw new IOException(
-          (given == null && asked == null ? "" : "the node has rejected the password; ")
+          (given == null && typedPassword == null ? "" : "the node has rejected the password; ")
               + "the manager needs the current password of 'admin' (after a restore, its password in the backup); set RELAIS_PASSWORD");
     }
   }
@@ -285,13 +285,13 @@ public final class Fleet {
     }
   }
 
-  void join(Installation one) throws IOException {
+  void join(Installation node) throws IOException {
     steps.step(
-        one,
+        node,
         "join the cluster",
         () -> {
-          change("POST", "/api/v1/nodes", new NewNode(one.name(), one.instance.peer(), null));
-          awaitReady(List.of(one));
+          change("POST", "/api/v1/nodes", new NewNode(node.name(), node.instance.peer(), null));
+          awaitReady(List.of(node));
         });
   }
 
@@ -303,12 +303,12 @@ public final class Fleet {
 
   /// Lets drained nodes accept clients again. A command that was cut off can leave one.
   void undrain() throws IOException {
-    for (Installation one : all) {
-      if (one.health().equals("draining")) {
+    for (Installation node : all) {
+      if (node.health().equals("draining")) {
         steps.step(
-            one,
+            node,
             "accept clients again",
-            () -> change("DELETE", "/api/v1/nodes/" + one.name() + "/drain", null));
+            () -> change("DELETE", "/api/v1/nodes/" + node.name() + "/drain", null));
       }
     }
   }
@@ -341,38 +341,40 @@ public final class Fleet {
   ///
   /// @param releases the ID of the release that each should run
   public void roll(Map<Installation, String> releases, String title) throws IOException {
-    List<Installation> left = new ArrayList<>(all.stream().filter(releases::containsKey).toList());
-    while (!left.isEmpty()) {
+    List<Installation> remaining =
+        new ArrayList<>(all.stream().filter(releases::containsKey).toList());
+    while (!remaining.isEmpty()) {
       Map<String, JsonNode> members = members();
-      left.sort(Comparator.comparing(one -> role(members.get(one.name())).equals("leader")));
-      Installation one = left.removeFirst();
-      String release = requireNonNull(releases.get(one));
+      remaining.sort(
+          Comparator.comparing(candidate -> role(members.get(candidate.name())).equals("leader")));
+      Installation node = remaining.removeFirst();
+      String release = requireNonNull(releases.get(node));
       if (all.size() > 1) {
         steps.step(
-            one,
+            node,
             "move its clients to the other nodes",
             () -> {
               awaitReady(all);
-              change("PUT", "/api/v1/nodes/" + one.name() + "/drain", null);
+              change("PUT", "/api/v1/nodes/" + node.name() + "/drain", null);
             });
       }
       try {
-        steps.step(one, title, () -> one.call("activate", release));
+        steps.step(node, title, () -> node.call("activate", release));
         steps.step(
-            one,
+            node,
             all.size() == 1 ? "wait until ready" : "wait until it has caught up",
-            () -> awaitReady(List.of(one)));
-        if (one.isRelais) {
+            () -> awaitReady(List.of(node)));
+        if (node.isRelais) {
           steps.step(
-              one,
+              node,
               "send test messages",
               () -> {
                 Probes.exchangeMessages(all, steps);
-                one.call("point", "good", release);
+                node.call("point", "good", release);
               });
         }
       } catch (IOException e) {
-        throw goBack(release.equals(one.seen().good()) ? List.of() : List.of(one), e);
+        throw goBack(release.equals(node.seen().good()) ? List.of() : List.of(node), e);
       }
     }
   }
@@ -381,26 +383,28 @@ public final class Fleet {
   ///
   /// @return the failure, with what has become of these nodes
   IOException goBack(List<Installation> failed, IOException failure) {
-    List<Installation> some = failed.stream().filter(one -> !one.seen().good().isEmpty()).toList();
-    if (some.isEmpty() || Thread.currentThread().isInterrupted()) {
+    List<Installation> revertible =
+        failed.stream().filter(node -> !node.seen().good().isEmpty()).toList();
+    if (revertible.isEmpty() || Thread.currentThread().isInterrupted()) {
       return failure;
     }
     String outcome;
     try {
       steps.each(
-          some,
-          one ->
+          revertible,
+          node ->
               steps.step(
-                  one,
+                  node,
                   "roll back to the previous release",
                   () -> {
-                    one.call("activate", one.seen().good());
+                    node.call("activate", node.seen().good());
                     await(
-                        List.of(one), () -> one.health().equals(Installation.SILENT) ? one : null);
+                        List.of(node),
+                        () -> node.health().equals(Installation.SILENT) ? node : null);
                   }));
       outcome =
           "The previous package and settings are running again on "
-              + some.stream().map(Installation::name).collect(Collectors.joining(", "))
+              + revertible.stream().map(Installation::name).collect(Collectors.joining(", "))
               + ".";
     } catch (IOException e) {
       outcome = "The rollback also failed. " + e.getMessage();

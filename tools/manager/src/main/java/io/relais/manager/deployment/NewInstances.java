@@ -35,7 +35,7 @@ public record NewInstances(GroupFiles files, Steps steps) {
     }
     for (String host : hosts) {
       Instance.requireHost(host);
-      if (from.instances().stream().noneMatch(one -> host.equals(one.host()))) {
+      if (from.instances().stream().noneMatch(instance -> host.equals(instance.host()))) {
         all.add(
             new Instance(
                 nextName(all),
@@ -63,14 +63,14 @@ public record NewInstances(GroupFiles files, Steps steps) {
   }
 
   /// Includes groups that are not running now.
-  private Set<Integer> localPorts(Group own) throws IOException {
+  private Set<Integer> localPorts(Group thisGroup) throws IOException {
     Set<Integer> taken = new HashSet<>();
-    own.instances().forEach(one -> taken.addAll(one.ports().all()));
+    thisGroup.instances().forEach(instance -> taken.addAll(instance.ports().all()));
     for (GroupFiles other : files.home().groups()) {
       try {
-        Group group = other.equals(files) ? own : other.read();
+        Group group = other.equals(files) ? thisGroup : other.read();
         if (group.provider() == Group.Provider.LOCAL) {
-          group.instances().forEach(one -> taken.addAll(one.ports().all()));
+          group.instances().forEach(instance -> taken.addAll(instance.ports().all()));
         }
       } catch (IOException e) {
         steps.dialog.tell("warning: " + e.getMessage());

@@ -227,11 +227,11 @@ public final class Rebuild {
     steps.each(nodes, node -> node.call("suspend_node"));
   }
 
-  private void setAside(List<Installation> some, String prefix) throws IOException {
+  private void setAside(List<Installation> targets, String prefix) throws IOException {
     String folder =
         prefix + Backups.timestamp(steps) + "-" + UUID.randomUUID().toString().substring(0, 4);
     steps.each(
-        some,
+        targets,
         node ->
             steps.step(
                 node,

@@ -41,11 +41,11 @@ public record Exposure(Group group, List<Opening> firewall) {
             ? services.keySet().stream().map(port -> new Opening(port, EVERYBODY)).toList()
             : firewall;
     Map<String, Set<String>> byAudience = new LinkedHashMap<>();
-    for (Opening one : openings) {
-      String service = services.get(one.ports());
+    for (Opening opening : openings) {
+      String service = services.get(opening.ports());
       byAudience
-          .computeIfAbsent(audience(one.network()), _ -> new LinkedHashSet<>())
-          .add("  " + one.ports() + (service == null ? "" : " (" + service + ")"));
+          .computeIfAbsent(audience(opening.network()), _ -> new LinkedHashSet<>())
+          .add("  " + opening.ports() + (service == null ? "" : " (" + service + ")"));
     }
     List<String> lines = new ArrayList<>();
     byAudience.forEach(
@@ -75,21 +75,21 @@ public record Exposure(Group group, List<Opening> firewall) {
   /// What listens, by port.
   private Map<String, String> services() {
     Map<String, String> all = new LinkedHashMap<>(Map.of("22", "SSH"));
-    for (Instance one : group.instances()) {
-      if (group.hasPlain(one)) {
-        all.put("" + one.ports().mqtt(), "MQTT");
-        all.put("" + one.ports().websocket(), "WebSocket");
+    for (Instance instance : group.instances()) {
+      if (group.hasPlain(instance)) {
+        all.put("" + instance.ports().mqtt(), "MQTT");
+        all.put("" + instance.ports().websocket(), "WebSocket");
       }
-      if (group.hasTls(one)) {
+      if (group.hasTls(instance)) {
         all.put("" + Instance.Ports.MQTT_TLS, "MQTT, TLS");
         all.put("" + Instance.Ports.WEBSOCKET_TLS, "WebSocket, TLS");
       }
       if (group.dashboard() == Group.Dashboard.HTTPS) {
-        all.put("" + one.ports().dashboard(), "dashboard, TLS");
+        all.put("" + instance.ports().dashboard(), "dashboard, TLS");
       }
       if (group.instances().size() > 1) {
-        all.put("" + one.ports().cluster(), "cluster, TLS");
-        all.put("" + (one.ports().cluster() + Instance.Ports.LOG_OFFSET), "cluster, TLS");
+        all.put("" + instance.ports().cluster(), "cluster, TLS");
+        all.put("" + (instance.ports().cluster() + Instance.Ports.LOG_OFFSET), "cluster, TLS");
       }
     }
     return all;

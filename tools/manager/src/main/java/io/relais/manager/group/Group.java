@@ -196,19 +196,23 @@ public record Group(
 
   private static void requireDistinct(Provider provider, List<Instance> instances) {
     Set<String> used = new HashSet<>();
-    for (Instance one : instances) {
-      List<String> own = new ArrayList<>(List.of("name " + one.name()));
+    for (Instance instance : instances) {
+      List<String> identifiers = new ArrayList<>(List.of("name " + instance.name()));
       if (provider == Provider.LOCAL) {
         require(
-            one.host() == null, one.name() + " cannot have a host, because the provider is local");
-        one.ports().all().forEach(port -> own.add("port " + port));
-      } else if (one.host() != null) {
-        own.addAll(List.of("host " + one.host(), "address " + one.peer()));
+            instance.host() == null,
+            instance.name() + " cannot have a host, because the provider is local");
+        instance.ports().all().forEach(port -> identifiers.add("port " + port));
+      } else if (instance.host() != null) {
+        identifiers.addAll(List.of("host " + instance.host(), "address " + instance.peer()));
       } else {
-        require(provider.isCloud(), one.name() + " needs a host");
+        require(provider.isCloud(), instance.name() + " needs a host");
       }
-      require(provider.isCloud() || !one.address().isEmpty(), one.name() + Instance.NEEDS_ADDRESS);
-      own.forEach(what -> require(used.add(what), "two instances have the " + what));
+      require(
+          provider.isCloud() || !instance.address().isEmpty(),
+          instance.name() + Instance.NEEDS_ADDRESS);
+      identifiers.forEach(
+          identifier -> require(used.add(identifier), "two instances have the " + identifier));
     }
   }
 
@@ -236,24 +240,24 @@ public record Group(
   }
 
   /// Whether the settings replace the listeners of the manager.
-  public boolean hasOwnListeners(Instance one) {
-    return settingsOf(one).has("listeners");
+  public boolean hasOwnListeners(Instance instance) {
+    return settingsOf(instance).has("listeners");
   }
 
   /// Whether an instance has listeners with a certificate from the manager.
-  public boolean hasTls(Instance one) {
-    return (devices == Devices.TLS || devices == Devices.BOTH) && !hasOwnListeners(one);
+  public boolean hasTls(Instance instance) {
+    return (devices == Devices.TLS || devices == Devices.BOTH) && !hasOwnListeners(instance);
   }
 
-  public boolean hasPlain(Instance one) {
-    return devices != Devices.TLS && !hasOwnListeners(one);
+  public boolean hasPlain(Instance instance) {
+    return devices != Devices.TLS && !hasOwnListeners(instance);
   }
 
   /// Where devices reach an instance; empty until it has a machine.
-  public String mqtt(Instance one) {
-    return devices == Devices.TLS && !one.address().isEmpty()
-        ? Instance.joined(one.address(), Instance.Ports.MQTT_TLS)
-        : one.mqtt();
+  public String mqtt(Instance instance) {
+    return devices == Devices.TLS && !instance.address().isEmpty()
+        ? Instance.joined(instance.address(), Instance.Ports.MQTT_TLS)
+        : instance.mqtt();
   }
 
   /// Null if the group runs Relais.
@@ -261,9 +265,9 @@ public record Group(
     return image == null ? null : OtherBroker.of(image);
   }
 
-  public static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new InvalidInputException(otherwise);
+  public static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new InvalidInputException(message);
     }
   }
 
@@ -374,13 +378,17 @@ public record Group(
   /// Ignores the ports, which the manager chooses for local instances.
   public boolean hasSameDefinition(Group other) {
     Function<Group, List<String>> hosts =
-        group -> group.instances.stream().map(one -> one.name() + " " + one.host()).toList();
+        group ->
+            group.instances.stream()
+                .map(instance -> instance.name() + " " + instance.host())
+                .toList();
     return withInstances(List.of()).equals(other.withInstances(List.of()).withPackage(packageId))
         && hosts.apply(this).equals(hosts.apply(other));
   }
 
   public Group without(String name) {
-    return withInstances(instances.stream().filter(one -> !one.name().equals(name)).toList());
+    return withInstances(
+        instances.stream().filter(instance -> !instance.name().equals(name)).toList());
   }
 
   public Group withVariables(ObjectNode changed) {

@@ -24,19 +24,19 @@ public record Home(Path state, Path cache) {
 
   /// The usual folders of this platform, unless `RELAIS_MANAGER_HOME` says otherwise.
   public static Home of(Map<String, String> environment) {
-    BiFunction<String, Path, Path> given =
-        (name, standard) ->
+    BiFunction<String, Path, Path> fromEnvironment =
+        (name, fallback) ->
             environment.getOrDefault(name, "").isEmpty()
-                ? standard
+                ? fallback
                 : Path.of(environment.get(name));
-    Path user = given.apply("HOME", Path.of(System.getProperty("user.home")));
+    Path user = fromEnvironment.apply("HOME", Path.of(System.getProperty("user.home")));
     boolean isMac = System.getProperty("os.name").startsWith("Mac");
     Path configuration =
-        given.apply(
+        fromEnvironment.apply(
             "XDG_CONFIG_HOME", user.resolve(isMac ? "Library/Application Support" : ".config"));
     return new Home(
-        given.apply("RELAIS_MANAGER_HOME", configuration.resolve("relais/manager")),
-        given
+        fromEnvironment.apply("RELAIS_MANAGER_HOME", configuration.resolve("relais/manager")),
+        fromEnvironment
             .apply("XDG_CACHE_HOME", user.resolve(isMac ? "Library/Caches" : ".cache"))
             .resolve("relais"));
   }

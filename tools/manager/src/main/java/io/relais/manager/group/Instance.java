@@ -59,12 +59,12 @@ public record Instance(
           next(USUAL.cluster, LOG_OFFSET, taken));
     }
 
-    private static int next(int from, int partner, Set<Integer> taken) {
+    private static int next(int from, int secondPortOffset, Set<Integer> taken) {
       int port = from;
-      while (!isFree(port, taken) || !isFree(port + partner, taken)) {
+      while (!isFree(port, taken) || !isFree(port + secondPortOffset, taken)) {
         port++;
       }
-      taken.addAll(List.of(port, port + partner));
+      taken.addAll(List.of(port, port + secondPortOffset));
       return port;
     }
 

@@ -59,7 +59,7 @@ public enum OtherBroker {
   public static OtherBroker of(String image) {
     Matcher parts = IMAGE.matcher(image);
     return Stream.of(values())
-        .filter(one -> parts.matches() && parts.group(1).contains(one.word()))
+        .filter(broker -> parts.matches() && parts.group(1).contains(broker.word()))
         .findFirst()
         .orElseThrow(
             () ->
@@ -87,7 +87,7 @@ public enum OtherBroker {
 
   /// The user's settings, and the defaults that they do not replace.
   public String configuration(ObjectNode settings) {
-    var ofEachListener = new StringBuilder();
+    var listenerOptions = new StringBuilder();
     var lines = new StringJoiner("\n", "", "\n");
     settings.forEachEntry(
         (key, value) -> {
@@ -97,7 +97,7 @@ public enum OtherBroker {
                   .formatted(key, word(), example));
           String line = key + separator + value.asString("");
           if (OF_A_LISTENER.matcher(key).matches()) {
-            ofEachListener.append('\n').append(line);
+            listenerOptions.append('\n').append(line);
           } else {
             lines.add(line);
           }
@@ -105,7 +105,7 @@ public enum OtherBroker {
     defaults
         .lines()
         .filter(line -> !settings.has(line.substring(0, line.indexOf(separator))))
-        .forEach(line -> lines.add(line.startsWith("listener ") ? line + ofEachListener : line));
+        .forEach(line -> lines.add(line.startsWith("listener ") ? line + listenerOptions : line));
     return lines.toString();
   }
 }

@@ -59,21 +59,21 @@ public final class PrivateFile {
               ? "is a directory; specify a file"
               : Files.exists(folder) ? "permission denied" : "its directory does not exist");
     }
-    Path fresh =
+    Path temporary =
         Files.createTempFile(
             folder,
             "." + target.getFileName(),
             ".new",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    fresh.toFile().deleteOnExit(); // a signal skips the finally block
+    temporary.toFile().deleteOnExit(); // a signal skips the finally block
     try {
-      try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+      try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
         content.writeTo(Channels.newOutputStream(channel));
         channel.force(true);
       }
-      Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(fresh);
+      Files.deleteIfExists(temporary);
     }
   }
 }

@@ -109,7 +109,7 @@ public final class Programs {
     var task =
         new FutureTask<>(
             () -> {
-              var kept = new StringBuilder();
+              var captured = new StringBuilder();
               var line = new ByteArrayOutputStream();
               for (int next = 0; next >= 0; ) {
                 next = from.read();
@@ -120,12 +120,12 @@ public final class Programs {
                   String text = printable(line);
                   line.reset();
                   lines.accept(text);
-                  if (kept.length() < KEPT_CHARS_MAX) {
-                    kept.append(text).append('\n');
+                  if (captured.length() < KEPT_CHARS_MAX) {
+                    captured.append(text).append('\n');
                   }
                 }
               }
-              return kept.toString();
+              return captured.toString();
             });
     Thread.ofPlatform().daemon().start(task);
     return task;

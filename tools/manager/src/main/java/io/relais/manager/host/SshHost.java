@@ -82,13 +82,14 @@ public final class SshHost implements Host {
   /// user's configuration.
   private synchronized List<String> hostKeyOptions() throws IOException {
     if (hostKeyOptions.isEmpty()) {
-      Map<String, String> own = configuration(destination, options);
-      String files = own.getOrDefault("userknownhostsfile", "none").replaceFirst("^none$", "");
+      Map<String, String> userConfig = configuration(destination, options);
+      String files =
+          userConfig.getOrDefault("userknownhostsfile", "none").replaceFirst("^none$", "");
       hostKeyOptions =
           List.of(
               "-o",
               "StrictHostKeyChecking="
-                  + ("true".equals(own.get("stricthostkeychecking")) ? "yes" : "accept-new"),
+                  + ("true".equals(userConfig.get("stricthostkeychecking")) ? "yes" : "accept-new"),
               "-o",
               ("UserKnownHostsFile=\"" + Home.touch(knownHosts) + "\" " + files)
                   .replace("%", "%%"));
@@ -194,13 +195,14 @@ public final class SshHost implements Host {
     return runAs(privileged ? root() : new Root("", ""), script, lines);
   }
 
-  private Programs.Result runAs(Root as, Script script, Consumer<String> lines) throws IOException {
+  private Programs.Result runAs(Root root, Script script, Consumer<String> lines)
+      throws IOException {
     Programs.Result result =
         Programs.run(
             ssh(
                 List.of("-T", "-S", connect()),
-                as.command + "sh -c " + Programs.quoted(Script.READER)),
-            script.stream(as.input),
+                root.command + "sh -c " + Programs.quoted(Script.READER)),
+            script.stream(root.input),
             script.limit(),
             lines);
     if (result.code() == FAILURE_OF_SSH) {
@@ -259,10 +261,10 @@ public final class SshHost implements Host {
   @Override
   public synchronized int reach(int port) throws IOException {
     String socket = connect();
-    Integer near = tunnels.get(port);
-    if (near == null) {
+    Integer localPort = tunnels.get(port);
+    if (localPort == null) {
       try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        near = free.getLocalPort();
+        localPort = free.getLocalPort();
       }
       Programs.run(
               TIMEOUT,
@@ -274,10 +276,10 @@ public final class SshHost implements Host {
               "-O",
               "forward",
               "-L",
-              "127.0.0.1:" + near + ":127.0.0.1:" + port,
+              "127.0.0.1:" + localPort + ":127.0.0.1:" + port,
               "host")
           .orFail();
-      tunnels.put(port, near);
+      tunnels.put(port, localPort);
     }
     if (new String(
             Files.readAllBytes(Path.of(socket).resolveSibling("errors")), StandardCharsets.UTF_8)
@@ -287,7 +289,7 @@ public final class SshHost implements Host {
               + " does not allow SSH tunnels, which the manager needs for the API. Set 'AllowTcpForwarding"
               + " local' in its sshd_config");
     }
-    return near;
+    return localPort;
   }
 
   @Override

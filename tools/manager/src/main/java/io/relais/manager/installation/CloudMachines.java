@@ -45,7 +45,7 @@ public final class CloudMachines {
       GroupFiles files,
       Group group,
       String name,
-      ManagerEnvironment surroundings,
+      ManagerEnvironment environment,
       Supplier<@Nullable String> sudoPassword)
       throws IOException {
     JsonNode machine = read(files).path(name);
@@ -65,7 +65,7 @@ public final class CloudMachines {
             "CheckHostIP=no",
             "-o",
             "HostKeyAlias=relais-" + ShortHash.of(id(machine))));
-    return surroundings.ssh(
+    return environment.ssh(
         machine.path("host").asString(""), options, files.knownHosts(), sudoPassword);
   }
 

@@ -181,11 +181,11 @@ public final class Installation implements AutoCloseable {
   }
 
   /// A failure that quotes the end of the node's log.
-  public IOException failure(String what) throws IOException {
+  public IOException failure(String problem) throws IOException {
     String end = ask("last_words").indent(2).stripTrailing();
     return new IOException(
         "%s %s. Its log %s"
-            .formatted(name(), what, end.isEmpty() ? "is empty" : "ends with:\n" + end));
+            .formatted(name(), problem, end.isEmpty() ? "is empty" : "ends with:\n" + end));
   }
 
   /// Whether the last successful [#health] request used HTTPS.
@@ -197,8 +197,8 @@ public final class Installation implements AutoCloseable {
     return dashboard(host.reach(instance.ports().dashboard()), apiAuthority);
   }
 
-  private static URI dashboard(int nearPort, @Nullable String authority) {
-    return URI.create((authority == null ? "http" : "https") + "://127.0.0.1:" + nearPort);
+  private static URI dashboard(int localPort, @Nullable String caPem) {
+    return URI.create((caPem == null ? "http" : "https") + "://127.0.0.1:" + localPort);
   }
 
   /// [#READY], [#SILENT], or a state like `draining`.
@@ -211,11 +211,11 @@ public final class Installation implements AutoCloseable {
           ? READY
           : SILENT;
     }
-    int nearPort = host.reach(instance.ports().dashboard());
+    int localPort = host.reach(instance.ports().dashboard());
     try {
-      JsonNode answer = requestHealth(nearPort);
-      String status = answer.path("status").asString("");
-      return answer.path("node").asString("").equals(name())
+      JsonNode response = requestHealth(localPort);
+      String status = response.path("status").asString("");
+      return response.path("node").asString("").equals(name())
               && status.matches("[a-z-]+")
               && ownsPort()
           ? status
@@ -228,19 +228,19 @@ public final class Installation implements AutoCloseable {
   /// During a rollout or a rollback, the group's file does not tell whether a node uses TLS. Plain
   /// HTTP comes first, because a TLS port rejects it at once, while a plain port would keep waiting
   /// for the end of a TLS handshake.
-  private JsonNode requestHealth(int nearPort) throws IOException {
+  private JsonNode requestHealth(int localPort) throws IOException {
     try {
-      JsonNode answer = Probes.health(dashboard(nearPort, null), null);
+      JsonNode response = Probes.health(dashboard(localPort, null), null);
       apiAuthority = null;
-      return answer;
+      return response;
     } catch (IOException e) {
-      String authority = secrets.existingDevicesAuthority();
-      if (authority == null || e instanceof SocketTimeoutException) {
+      String caPem = secrets.existingDevicesAuthority();
+      if (caPem == null || e instanceof SocketTimeoutException) {
         throw e;
       }
-      JsonNode answer = Probes.health(dashboard(nearPort, authority), authority);
-      apiAuthority = authority;
-      return answer;
+      JsonNode response = Probes.health(dashboard(localPort, caPem), caPem);
+      apiAuthority = caPem;
+      return response;
     }
   }
 
@@ -280,8 +280,8 @@ public final class Installation implements AutoCloseable {
 
   /// Without credentials. Call [#health] first, which finds out whether the node uses TLS.
   public ApiClient newApiClient() throws IOException {
-    String authority = apiAuthority;
-    return new ApiClient(dashboard(), authority == null ? null : Probes.trust(authority));
+    String caPem = apiAuthority;
+    return new ApiClient(dashboard(), caPem == null ? null : Probes.trust(caPem));
   }
 
   /// The nodes as this one sees them, by name. As JSON, because a newer version may have more

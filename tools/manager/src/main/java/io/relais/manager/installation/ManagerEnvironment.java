@@ -29,10 +29,10 @@ public interface ManagerEnvironment {
   String hostName(String destination, List<String> options) throws IOException;
 
   /// See [Probes#connect].
-  boolean connect(String address, int port, @Nullable String authority) throws IOException;
+  boolean connect(String address, int port, @Nullable String caPem) throws IOException;
 
   /// Fails unless a node responds at this HTTPS address.
-  void connectToDashboard(URI url, String authority) throws IOException;
+  void connectToDashboard(URI url, String caPem) throws IOException;
 
   Map<String, String> environment();
 
@@ -63,14 +63,13 @@ public interface ManagerEnvironment {
     }
 
     @Override
-    public boolean connect(String address, int port, @Nullable String authority)
-        throws IOException {
-      return Probes.connect(address, port, authority);
+    public boolean connect(String address, int port, @Nullable String caPem) throws IOException {
+      return Probes.connect(address, port, caPem);
     }
 
     @Override
-    public void connectToDashboard(URI url, String authority) throws IOException {
-      var _ = Probes.health(url, authority);
+    public void connectToDashboard(URI url, String caPem) throws IOException {
+      var _ = Probes.health(url, caPem);
     }
 
     @Override

@@ -50,7 +50,7 @@ public record PackageNeeds(@Nullable String processor, int glibcMinor) {
     List<Path> libraries;
     try (Stream<Path> all = Files.walk(runtime)) {
       libraries =
-          all.filter(one -> one.toString().endsWith(".so") && Files.isRegularFile(one)).toList();
+          all.filter(file -> file.toString().endsWith(".so") && Files.isRegularFile(file)).toList();
     }
     int minor = 0;
     for (Path library : libraries) {

@@ -111,22 +111,22 @@ public final class Probes {
   }
 
   private static void listen(
-      Installation on, Consumer<String> payloads, AtomicReference<String> problem) {
+      Installation node, Consumer<String> payloads, AtomicReference<String> problem) {
     try {
-      on.api()
+      node.api()
           .listen(
               ApiClient.path("/api/v1/subscribe", Map.of("filter", TOPIC)),
               (_, event) ->
                   payloads.accept(Json.MAPPER.readTree(event).path("payload").asString("")));
     } catch (IOException | ApiFailure e) {
-      problem.set("; " + on.name() + ": " + e.getMessage());
+      problem.set("; " + node.name() + ": " + e.getMessage());
     }
   }
 
   /// Whether a broker answers on this port of loopback.
-  static boolean speaksMqtt(ManagerEnvironment surroundings, int port) {
+  static boolean speaksMqtt(ManagerEnvironment environment, int port) {
     try {
-      var _ = surroundings.connect("127.0.0.1", port, null);
+      var _ = environment.connect("127.0.0.1", port, null);
       return true;
     } catch (IOException silent) {
       return false;
@@ -135,33 +135,33 @@ public final class Probes {
 
   /// Connects as a device without a password would. A refusal is an answer too.
   ///
-  /// @param authority the certificate to trust, as PEM; null: no TLS
+  /// @param caPem the certificate to trust, as PEM; null: no TLS
   /// @return whether it was accepted
-  static boolean connect(String address, int port, @Nullable String authority) throws IOException {
-    try (var socket = authority == null ? new Socket() : trusting(authority)) {
+  static boolean connect(String address, int port, @Nullable String caPem) throws IOException {
+    try (var socket = caPem == null ? new Socket() : trusting(caPem)) {
       socket.connect(new InetSocketAddress(address, port), ANSWER_MILLIS);
       socket.setSoTimeout(ANSWER_MILLIS);
       socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT));
-      byte[] answer = socket.getInputStream().readNBytes(4);
-      if (answer.length == 0) {
+      byte[] response = socket.getInputStream().readNBytes(4);
+      if (response.length == 0) {
         throw new IOException("the connection was closed; the node may be draining or not ready");
       }
-      if (answer.length < 4 || answer[0] != CONNACK) {
+      if (response.length < 4 || response[0] != CONNACK) {
         throw new IOException("the response is not MQTT");
       }
-      return answer[3] == 0;
+      return response[3] == 0;
     }
   }
 
   /// Requests `/health/ready`, which needs no credentials.
   ///
-  /// @param authority the certificate to trust for HTTPS, as PEM
-  static JsonNode health(URI dashboard, @Nullable String authority) throws IOException {
+  /// @param caPem the certificate to trust for HTTPS, as PEM
+  static JsonNode health(URI dashboard, @Nullable String caPem) throws IOException {
     var request =
         (HttpURLConnection)
             dashboard.resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
-    if (authority != null && request instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(trust(authority).getSocketFactory());
+    if (caPem != null && request instanceof HttpsURLConnection secure) {
+      secure.setSSLSocketFactory(trust(caPem).getSocketFactory());
       secure.setRequestProperty("Connection", "close"); // no other request has this factory
     }
     request.setConnectTimeout(HEALTH_MILLIS);
@@ -174,16 +174,16 @@ public final class Probes {
     }
   }
 
-  private static Socket trusting(String authority) throws IOException {
-    var socket = (SSLSocket) trust(authority).getSocketFactory().createSocket();
+  private static Socket trusting(String caPem) throws IOException {
+    var socket = (SSLSocket) trust(caPem).getSocketFactory().createSocket();
     var parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");
     socket.setSSLParameters(parameters);
     return socket;
   }
 
-  /// @param authority the only certificate to trust, as PEM
-  static SSLContext trust(String authority) throws IOException {
+  /// @param caPem the only certificate to trust, as PEM
+  static SSLContext trust(String caPem) throws IOException {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -191,7 +191,7 @@ public final class Probes {
           "authority",
           CertificateFactory.getInstance("X.509")
               .generateCertificate(
-                  new ByteArrayInputStream(authority.getBytes(StandardCharsets.US_ASCII))));
+                  new ByteArrayInputStream(caPem.getBytes(StandardCharsets.US_ASCII))));
       var trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");

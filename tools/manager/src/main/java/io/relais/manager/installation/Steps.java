@@ -36,7 +36,7 @@ public final class Steps {
   }
 
   public interface Work {
-    void on(Installation one) throws IOException;
+    void on(Installation node) throws IOException;
   }
 
   public interface Condition {
@@ -49,8 +49,8 @@ public final class Steps {
   private final Path log;
   private boolean canLog = true;
 
-  public Steps(Dialog dialog, Path log, boolean isDry, ManagerEnvironment surroundings) {
-    this.surroundings = surroundings;
+  public Steps(Dialog dialog, Path log, boolean isDry, ManagerEnvironment environment) {
+    this.surroundings = environment;
     this.dialog = dialog;
     this.log = log;
     this.isDry = isDry;
@@ -63,7 +63,7 @@ public final class Steps {
       return;
     }
     log(title);
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     boolean succeeded = false;
     try {
       action.run();
@@ -72,7 +72,7 @@ public final class Steps {
       log("failed: " + title + ": " + e.getMessage());
       throw new IOException(title + ": " + e.getMessage(), e);
     } finally {
-      dialog.ended(title, succeeded, Duration.ofNanos(System.nanoTime() - begun));
+      dialog.ended(title, succeeded, Duration.ofNanos(System.nanoTime() - startNanos));
     }
   }
 
@@ -84,8 +84,8 @@ public final class Steps {
     }
   }
 
-  public void step(Installation on, String title, Action action) throws IOException {
-    step(on.name() + ": " + title, action);
+  public void step(Installation node, String title, Action action) throws IOException {
+    step(node.name() + ": " + title, action);
   }
 
   /// Works on all instances at once, and reports all failures together.
@@ -96,10 +96,10 @@ public final class Steps {
       List<Future<Boolean>> running =
           all.stream()
               .map(
-                  one ->
+                  node ->
                       threads.submit(
                           () -> {
-                            work.on(one);
+                            work.on(node);
                             return true;
                           }))
               .toList();
@@ -117,7 +117,7 @@ public final class Steps {
     if (!failures.isEmpty()) {
       throw new IOException(
           failures.entrySet().stream()
-              .map(one -> one.getValue() + ": " + one.getKey())
+              .map(failure -> failure.getValue() + ": " + failure.getKey())
               .collect(Collectors.joining("\n")));
     }
   }

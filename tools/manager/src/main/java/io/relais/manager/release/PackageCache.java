@@ -79,9 +79,9 @@ public final class PackageCache {
 
   private String versionIn(Path file) throws IOException {
     boolean isImage = group.software() == Group.Software.DOCKER && !isArchive(file);
-    String usual = isImage ? "manifest.json" : "relais/VERSION";
+    String defaultMember = isImage ? "manifest.json" : "relais/VERSION";
     Programs.Result found =
-        Programs.run(TIMEOUT, "tar", isImage ? "-xOf" : "-xzOf", file.toString(), usual);
+        Programs.run(TIMEOUT, "tar", isImage ? "-xOf" : "-xzOf", file.toString(), defaultMember);
     String text = (found.code() == 0 ? found.out() : searchVersion(file, isImage)).strip();
     return isImage
         ? text.replaceFirst("(?s).*\"RepoTags\"\\s*:\\s*\\[\\s*\"[^\"]*:([^\"]*)\".*", "$1")

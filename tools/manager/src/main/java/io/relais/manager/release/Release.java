@@ -100,26 +100,27 @@ public record Release(
           .putObject("tls")
           .put("certificate", folder + "/server.crt")
           .put("key", folder + "/server.key");
-      CertificateAuthority.Issued own = secrets.serverCertificate(instance.address());
-      files.putAll(Map.of("server.crt", own.certificatePem(), "server.key", own.keyPem()));
+      CertificateAuthority.Issued issued = secrets.serverCertificate(instance.address());
+      files.putAll(Map.of("server.crt", issued.certificatePem(), "server.key", issued.keyPem()));
     }
     if (opensDashboard) {
       admin
           .putObject("tls")
           .put("certificate", folder + "/dashboard.crt")
           .put("key", folder + "/dashboard.key");
-      CertificateAuthority.Issued own = secrets.dashboardCertificate(instance.address());
-      files.putAll(Map.of("dashboard.crt", own.certificatePem(), "dashboard.key", own.keyPem()));
+      CertificateAuthority.Issued issued = secrets.dashboardCertificate(instance.address());
+      files.putAll(
+          Map.of("dashboard.crt", issued.certificatePem(), "dashboard.key", issued.keyPem()));
     }
     if (clustered) {
       addCluster(yaml.withObjectProperty("cluster"), group, folder);
-      CertificateAuthority.Issued own = secrets.certificate(instance.name());
+      CertificateAuthority.Issued issued = secrets.certificate(instance.name());
       files.putAll(
           Map.of(
               "node.crt",
-              own.certificatePem(),
+              issued.certificatePem(),
               "node.key",
-              own.keyPem(),
+              issued.keyPem(),
               "authority.crt",
               secrets.trusted()));
     }
@@ -165,7 +166,7 @@ public record Release(
 
   private static void addCluster(ObjectNode cluster, Group group, String folder) {
     ObjectNode members = cluster.putObject("members");
-    group.instances().forEach(one -> members.put(one.name(), one.peer()));
+    group.instances().forEach(instance -> members.put(instance.name(), instance.peer()));
     cluster
         .putObject("tls")
         .put("certificate", folder + "/node.crt")

@@ -85,24 +85,24 @@ public final class CertificateAuthority {
   }
 
   /// Continues an authority that was kept.
-  public static CertificateAuthority of(Issued kept) throws GeneralSecurityException {
+  public static CertificateAuthority of(Issued stored) throws GeneralSecurityException {
     var certificate =
         (X509Certificate)
             CertificateFactory.getInstance("X.509")
                 .generateCertificate(
                     new ByteArrayInputStream(
-                        kept.certificatePem.getBytes(StandardCharsets.US_ASCII)));
-    byte[] key = Base64.getMimeDecoder().decode(kept.keyPem.replaceAll("-----[A-Z ]+-----", ""));
-    var authority =
+                        stored.certificatePem.getBytes(StandardCharsets.US_ASCII)));
+    byte[] key = Base64.getMimeDecoder().decode(stored.keyPem.replaceAll("-----[A-Z ]+-----", ""));
+    var ca =
         new CertificateAuthority(
             new KeyPair(
                 certificate.getPublicKey(),
                 KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key))),
             certificate);
-    if (!authority.isWhole()) {
+    if (!ca.isWhole()) {
       throw new GeneralSecurityException("the private key does not match the certificate");
     }
-    return authority;
+    return ca;
   }
 
   /// Its own certificate and key, to keep it.
@@ -161,12 +161,12 @@ public final class CertificateAuthority {
       KeyPurposeId... purposes) {
     return checked(
         () -> {
-          KeyPair own = newKeys(keys.getPublic().getAlgorithm());
+          KeyPair subjectKeys = newKeys(keys.getPublic().getAlgorithm());
           X509v3CertificateBuilder builder =
               builder(
                   X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()),
                   name(commonName),
-                  own,
+                  subjectKeys,
                   end);
           JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
           builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
@@ -175,7 +175,7 @@ public final class CertificateAuthority {
           builder.addExtension(
               Extension.subjectKeyIdentifier,
               false,
-              identifiers.createSubjectKeyIdentifier(own.getPublic()));
+              identifiers.createSubjectKeyIdentifier(subjectKeys.getPublic()));
           builder.addExtension(
               Extension.authorityKeyIdentifier,
               false,
@@ -185,7 +185,7 @@ public final class CertificateAuthority {
           }
           return new Issued(
               pem("CERTIFICATE", sign(builder, keys.getPrivate()).getEncoded()),
-              pem("PRIVATE KEY", own.getPrivate().getEncoded()));
+              pem("PRIVATE KEY", subjectKeys.getPrivate().getEncoded()));
         });
   }
 
@@ -201,14 +201,14 @@ public final class CertificateAuthority {
         keys.getPublic());
   }
 
-  private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey by)
+  private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey signingKey)
       throws OperatorCreationException, GeneralSecurityException {
     return new JcaX509CertificateConverter()
         .getCertificate(
             builder.build(
                 new JcaContentSignerBuilder(
-                        by instanceof RSAKey ? "SHA256withRSA" : "SHA256withECDSA")
-                    .build(by)));
+                        signingKey instanceof RSAKey ? "SHA256withRSA" : "SHA256withECDSA")
+                    .build(signingKey)));
   }
 
   private static KeyPair newKeys(String algorithm) throws GeneralSecurityException {

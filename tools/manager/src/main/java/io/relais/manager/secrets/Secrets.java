@@ -68,8 +68,8 @@ public final class Secrets {
   }
 
   private synchronized CertificateAuthority.Issued authority() throws IOException {
-    CertificateAuthority.Issued kept = issued(AUTHORITY);
-    return kept == null ? newAuthority(AUTHORITY) : kept;
+    CertificateAuthority.Issued stored = issued(AUTHORITY);
+    return stored == null ? newAuthority(AUTHORITY) : stored;
   }
 
   private CertificateAuthority.Issued newAuthority(String name) throws IOException {
@@ -134,19 +134,19 @@ public final class Secrets {
   }
 
   public synchronized CertificateAuthority.Issued certificate(String node) throws IOException {
-    return issueOnce("node-" + node, authority(), by -> by.issueNode(node));
+    return issueOnce("node-" + node, authority(), issuer -> issuer.issueNode(node));
   }
 
   /// Devices have an authority of their own, so that the cluster can change its one without them.
   public synchronized CertificateAuthority.Issued devicesAuthority() throws IOException {
-    CertificateAuthority.Issued kept = issued(FOR_DEVICES);
-    if (kept == null && read(FOR_DEVICES + ".key") != null) {
+    CertificateAuthority.Issued stored = issued(FOR_DEVICES);
+    if (stored == null && read(FOR_DEVICES + ".key") != null) {
       throw new IOException(
           files.devicesAuthority()
               + " is missing, and devices trust no other CA; restore the file. To create a new CA instead,"
               + " also delete the old CA's private key");
     }
-    return kept == null ? newAuthority(FOR_DEVICES) : kept;
+    return stored == null ? newAuthority(FOR_DEVICES) : stored;
   }
 
   /// The certificate of the devices' CA; null if the group has never needed that CA.
@@ -166,21 +166,21 @@ public final class Secrets {
 
   private synchronized CertificateAuthority.Issued issueForDevices(
       String prefix, List<String> hosts) throws IOException {
-    CertificateAuthority.Issued authority = devicesAuthority();
+    CertificateAuthority.Issued ca = devicesAuthority();
     return issueOnce(
-        prefix + ShortHash.of(hosts.getFirst() + authority.certificatePem()),
-        authority,
-        by -> by.issueServer(hosts));
+        prefix + ShortHash.of(hosts.getFirst() + ca.certificatePem()),
+        ca,
+        issuer -> issuer.issueServer(hosts));
   }
 
   private CertificateAuthority.Issued issueOnce(
       String name,
-      CertificateAuthority.Issued authority,
+      CertificateAuthority.Issued ca,
       Function<CertificateAuthority, CertificateAuthority.Issued> issue)
       throws IOException {
-    CertificateAuthority.Issued kept = issued(name);
+    CertificateAuthority.Issued stored = issued(name);
     try {
-      return kept == null ? keep(name, issue.apply(CertificateAuthority.of(authority))) : kept;
+      return stored == null ? keep(name, issue.apply(CertificateAuthority.of(ca))) : stored;
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(
           "The certificate authority files in "

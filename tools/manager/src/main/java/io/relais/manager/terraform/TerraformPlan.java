@@ -35,14 +35,19 @@ public record TerraformPlan(JsonNode json) {
   /// @param actions a pattern for what happens to them
   public Stream<JsonNode> after(String type, String actions) {
     return resources()
-        .filter(one -> one.path("type").asString("").equals(type) && action(one).matches(actions))
-        .map(one -> one.at("/change/after"))
+        .filter(
+            resource ->
+                resource.path("type").asString("").equals(type)
+                    && action(resource).matches(actions))
+        .map(resource -> resource.at("/change/after"))
         .filter(JsonNode::isObject);
   }
 
   public Fate fate(String name, String id) {
     List<JsonNode> machine =
-        resources().filter(one -> one.at("/change/before/id").asString("").equals(id)).toList();
+        resources()
+            .filter(resource -> resource.at("/change/before/id").asString("").equals(id))
+            .toList();
     if (machine.isEmpty()) {
       return Fate.MISSING;
     }
@@ -51,10 +56,11 @@ public record TerraformPlan(JsonNode json) {
     }
     return resources()
             .filter(
-                one ->
-                    machine.contains(one)
-                        || one.path("address").asString("").contains("[\"" + name + "\"]"))
-            .anyMatch(one -> action(one).matches("delete|replace") && !isTainted(one))
+                resource ->
+                    machine.contains(resource)
+                        || resource.path("address").asString("").contains("[\"" + name + "\"]"))
+            .anyMatch(
+                resource -> action(resource).matches("delete|replace") && !isTainted(resource))
         ? Fate.DELETED
         : Fate.KEPT;
   }
@@ -66,14 +72,14 @@ public record TerraformPlan(JsonNode json) {
   /// One line for each resource that changes.
   public List<String> changes() {
     return resources()
-        .filter(one -> !action(one).matches("no-op|read"))
+        .filter(resource -> !action(resource).matches("no-op|read"))
         .map(
-            one ->
+            resource ->
                 "  %-7s %s%s"
                     .formatted(
-                        action(one),
-                        one.path("address").asString("").replace(MODULE, ""),
-                        details(one)))
+                        action(resource),
+                        resource.path("address").asString("").replace(MODULE, ""),
+                        details(resource)))
         .toList();
   }
 

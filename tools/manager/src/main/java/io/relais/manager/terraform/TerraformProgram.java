@@ -90,18 +90,19 @@ public final class TerraformProgram {
     List<String> words = new ArrayList<>(List.of(command, "-no-color"));
     words.addAll(List.of(arguments));
     Process process = launcher.start(folder, words, Home.touch(output));
-    var said = new StringJoiner("\n");
+    var printed = new StringJoiner("\n");
     try {
-      follow(process, output, lines.andThen(said::add));
+      follow(process, output, lines.andThen(printed::add));
     } finally {
       if (process.isAlive()) {
         process.toHandle().destroy(); // asks it to stop
       }
     }
     if (process.exitValue() != 0) {
-      throw new IOException(explain(said.toString()) + "\nTerraform's full output is in " + output);
+      throw new IOException(
+          explain(printed.toString()) + "\nTerraform's full output is in " + output);
     }
-    return said.toString();
+    return printed.toString();
   }
 
   private static void follow(Process process, Path output, Consumer<String> lines)
@@ -129,10 +130,10 @@ public final class TerraformProgram {
 
   /// Runs a command that prints one line of JSON, perhaps among warnings.
   public JsonNode json(String command, String argument) throws IOException {
-    String said = run(_ -> {}, command, "-json", argument);
+    String printed = run(_ -> {}, command, "-json", argument);
     try {
       return Json.MAPPER.readTree(
-          said.lines().filter(line -> line.startsWith("{")).findFirst().orElse("{"));
+          printed.lines().filter(line -> line.startsWith("{")).findFirst().orElse("{"));
     } catch (JacksonException e) {
       throw new IOException(
           "terraform " + command + " did not print a JSON object; see " + output(command), e);

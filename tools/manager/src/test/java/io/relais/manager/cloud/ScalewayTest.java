@@ -34,8 +34,8 @@ class ScalewayTest {
     user.runs(group -> group.create(first, 2, List.of()));
   }
 
-  private void refuses(User.Command command, String why) {
-    assertThat(user.fails(command)).contains(why);
+  private void refuses(User.Command command, String expectedMessage) {
+    assertThat(user.fails(command)).contains(expectedMessage);
     assertThat(cloud.machines).isEmpty();
   }
 
@@ -101,10 +101,10 @@ class ScalewayTest {
   void devices_get_only_tls_and_the_plan_says_what_is_open() throws IOException {
     user.edits(text -> text + "terraform: {variables: {ssh_from: [203.0.113.0/24]}}\n");
 
-    String said = user.runs(user.upgrade("1.0"));
+    String output = user.runs(user.upgrade("1.0"));
 
     // The name of the folder has random digits.
-    assertThat(said.replace(user.folder.toString(), "FOLDER"))
+    assertThat(output.replace(user.folder.toString(), "FOLDER"))
         .contains(
             """
             Ports open to 203.0.113.0/24:
@@ -120,11 +120,11 @@ class ScalewayTest {
   @Test
   void a_new_authority_of_the_cluster_does_not_concern_devices() throws IOException {
     user.runs(user.upgrade("1.0"));
-    String shown = user.host("machine-1").file("server.crt");
+    String serverCertificate = user.host("machine-1").file("server.crt");
 
     user.runs(group -> group.renew(true));
 
-    assertThat(user.host("machine-1").file("server.crt")).isNotEmpty().isEqualTo(shown);
+    assertThat(user.host("machine-1").file("server.crt")).isNotEmpty().isEqualTo(serverCertificate);
   }
 
   @Test

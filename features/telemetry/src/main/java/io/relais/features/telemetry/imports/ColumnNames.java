@@ -59,28 +59,36 @@ final class ColumnNames {
     needed.removeAll(fixedTags.keySet());
     rule.fields()
         .forEach(
-            one ->
+            mapping ->
                 fields.put(
-                    one.name(),
+                    mapping.name(),
                     new Rule.Mapping(
-                        one.name(), one.name(), 1, 0, one.type(), one.map(), one.unit())));
-    options.texts().forEach(one -> fields.put(one, field(one, Rule.Type.TEXT)));
+                        mapping.name(),
+                        mapping.name(),
+                        1,
+                        0,
+                        mapping.type(),
+                        mapping.map(),
+                        mapping.unit())));
+    options.texts().forEach(column -> fields.put(column, field(column, Rule.Type.TEXT)));
     if (stored != null) {
       stored
           .columns(Column.Kind.TAG)
           .forEach(
-              one -> {
-                knownTags.add(one.name());
-                if (!one.label().equals(one.name())) {
-                  tags.put(one.label(), one.name());
+              column -> {
+                knownTags.add(column.name());
+                if (!column.label().equals(column.name())) {
+                  tags.put(column.label(), column.name());
                 }
               });
       stored
           .columns(Column.Kind.NUMBER)
-          .forEach(one -> fields.putIfAbsent(one.label(), field(one.name(), Rule.Type.AUTO)));
+          .forEach(
+              column -> fields.putIfAbsent(column.label(), field(column.name(), Rule.Type.AUTO)));
       stored
           .columns(Column.Kind.TEXT)
-          .forEach(one -> fields.putIfAbsent(one.label(), field(one.name(), Rule.Type.TEXT)));
+          .forEach(
+              column -> fields.putIfAbsent(column.label(), field(column.name(), Rule.Type.TEXT)));
     }
   }
 
@@ -128,14 +136,14 @@ final class ColumnNames {
     if (known == null
         && seen.stream()
                 .filter(
-                    one ->
-                        one.regionMatches(true, 0, bare, 0, bare.length())
-                            && one.substring(bare.length()).matches(" *([(\\[].*)?"))
+                    seenColumn ->
+                        seenColumn.regionMatches(true, 0, bare, 0, bare.length())
+                            && seenColumn.substring(bare.length()).matches(" *([(\\[].*)?"))
                 .count()
             == 1) {
       known =
           fields.entrySet().stream()
-              .filter(one -> one.getKey().equalsIgnoreCase(bare))
+              .filter(entry -> entry.getKey().equalsIgnoreCase(bare))
               .map(Map.Entry::getValue)
               .findFirst()
               .orElse(null);
@@ -192,7 +200,9 @@ final class ColumnNames {
       throw FileText.wrong(
           "A file can have up to 2,000 columns, with names of 1 to 200 characters.");
     }
-    columns.stream().filter(knownTags::contains).forEach(one -> tags.putIfAbsent(one, one));
+    columns.stream()
+        .filter(knownTags::contains)
+        .forEach(tagColumn -> tags.putIfAbsent(tagColumn, tagColumn));
     for (String tag : knownTags) {
       for (String suffix : needed.contains(tag) ? List.of("", "id", "name") : List.of("")) {
         for (String column : columns) {
@@ -222,12 +232,12 @@ final class ColumnNames {
       boolean isThere =
           tags.entrySet().stream()
               .anyMatch(
-                  one ->
-                      seen.contains(one.getKey())
-                          && (one.getValue().equals(tag)
+                  entry ->
+                      seen.contains(entry.getKey())
+                          && (entry.getValue().equals(tag)
                               || (tag.equals("domain")
-                                  && one.getKey().equals(ENTITY_ID)
-                                  && !one.getValue().equals(ENTITY_ID))));
+                                  && entry.getKey().equals(ENTITY_ID)
+                                  && !entry.getValue().equals(ENTITY_ID))));
       if (!isThere && !seen.isEmpty() && !(hasMeasurement && tag.equals("measurement"))) {
         throw FileText.wrong(
             "There is no column for the tag %1$s. Name one with --tag %1$s=COLUMN, or give all rows one value with --tag %1$s:VALUE.%2$s"

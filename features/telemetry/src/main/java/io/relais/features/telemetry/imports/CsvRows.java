@@ -84,16 +84,16 @@ final class CsvRows {
   }
 
   private void findHeader(String line) throws Unreadable {
-    int most = 1;
+    int maxColumns = 1;
     for (char tried : SEPARATORS) {
       var reader = new CsvReader(line, tried);
       List<String> names =
           requireNonNullElse(reader.next(), List.<String>of()).stream()
-              .map(one -> unguarded(one.strip()))
+              .map(cell -> unguarded(cell.strip()))
               .toList();
-      List<String> given = names.stream().filter(one -> !one.isEmpty()).toList();
-      if (given.size() > most && isHeader(given, isTime)) {
-        most = given.size();
+      List<String> given = names.stream().filter(candidate -> !candidate.isEmpty()).toList();
+      if (given.size() > maxColumns && isHeader(given, isTime)) {
+        maxColumns = given.size();
         separator = tried;
         columns = names;
         // An export of Relais quotes the name of a column whose texts could be read as something
@@ -136,7 +136,7 @@ final class CsvRows {
   /// Below the header, a row without a time or a number has units, or further words for the
   /// columns.
   private boolean takesUnits(List<String> cells) {
-    if (cells.stream().anyMatch(one -> one.matches("[-+]?\\d(?!/\\p{L}).*|.*\\d{4}.*"))) {
+    if (cells.stream().anyMatch(cell -> cell.matches("[-+]?\\d(?!/\\p{L}).*|.*\\d{4}.*"))) {
       return false;
     }
     boolean isFirst = findings.units.isEmpty();
@@ -148,7 +148,7 @@ final class CsvRows {
   }
 
   private List<@Nullable Object> values(List<String> cells, CsvReader reader) throws Unreadable {
-    if (cells.stream().skip(columns.size()).anyMatch(one -> !one.isBlank())) {
+    if (cells.stream().skip(columns.size()).anyMatch(extraCell -> !extraCell.isBlank())) {
       throw FileText.wrong(
           "It has %d values, but the header has %d columns."
               .formatted(cells.size(), columns.size()));

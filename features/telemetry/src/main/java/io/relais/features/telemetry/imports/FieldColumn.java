@@ -102,7 +102,8 @@ final class FieldColumn {
     hasWhole |= last < 0 && !digits.equals("0");
     if (last >= 0 && !isUnclear(digits)) {
       char mark = digits.charAt(last);
-      hasGroups |= digits.chars().filter(one -> one == '.' || one == ',').count() > 1;
+      hasGroups |=
+          digits.chars().filter(character -> character == '.' || character == ',').count() > 1;
       marks.add(digits.indexOf(mark) == last ? mark : mark == '.' ? ',' : '.');
     }
     String unit = number.unit();
@@ -132,45 +133,47 @@ final class FieldColumn {
   void decide(Set<Character> ofFile, @Nullable Character given) throws Unreadable {
     marksOfFile = ofFile;
     givenMark = given;
-    String ofHeader =
+    String headerUnit =
         findings.units.getOrDefault(
             name, name.replaceFirst(".*[(\\[]([^:]{1,12})[)\\]]$|.*", "$1"));
     if (units.keySet().stream()
-        .anyMatch(one -> MULTIPLE.matcher(one).matches() && (hasBare || !one.equals("K")))) {
+        .anyMatch(
+            symbol -> MULTIPLE.matcher(symbol).matches() && (hasBare || !symbol.equals("K")))) {
       throw FileText.wrong(
           "The column %s has numbers abbreviated with %s. Export it without formatting, or keep it with --text."
               .formatted(name, String.join(" and ", units.keySet())));
     }
-    if (!ofHeader.isEmpty()) {
-      units.put("", Unit.of(ofHeader));
+    if (!headerUnit.isEmpty()) {
+      units.put("", Unit.of(headerUnit));
     }
-    for (Map.Entry<String, Unit> one : Map.copyOf(units).entrySet()) {
-      String unit = one.getKey().isEmpty() ? ofHeader : one.getKey();
-      String target = target(unit, one.getValue(), ofHeader);
-      targets.put(one.getKey(), target);
-      if (!Unit.of(target).equals(one.getValue())) {
+    for (Map.Entry<String, Unit> entry : Map.copyOf(units).entrySet()) {
+      String unit = entry.getKey().isEmpty() ? headerUnit : entry.getKey();
+      String target = target(unit, entry.getValue(), headerUnit);
+      targets.put(entry.getKey(), target);
+      if (!Unit.of(target).equals(entry.getValue())) {
         findings.note("%s is converted from %s to %s.".formatted(name, unit, target));
       } else if (field.unit() == null
-          && ofHeader.isEmpty()
-          && one.getValue().factor().compareTo(BigDecimal.ONE) != 0) {
+          && headerUnit.isEmpty()
+          && entry.getValue().factor().compareTo(BigDecimal.ONE) != 0) {
         findings.note(
             "%s stays in %s, regardless of the unit in the history. Give the field a unit in the rule, so that every file is converted to it."
                 .formatted(name, unit));
       }
     }
-    List.copyOf(targets.values()).forEach(one -> units.computeIfAbsent(one, Unit::of));
+    List.copyOf(targets.values())
+        .forEach(targetUnit -> units.computeIfAbsent(targetUnit, Unit::of));
   }
 
   /// The unit of the rule or of the header, or else the base of several.
-  private String target(String written, Unit unit, String ofHeader) throws Unreadable {
-    String wanted = requireNonNullElse(field.unit(), ofHeader);
-    if (Unit.of(wanted).base().equals(unit.base())) {
-      return wanted;
+  private String target(String written, Unit unit, String headerUnit) throws Unreadable {
+    String preferred = requireNonNullElse(field.unit(), headerUnit);
+    if (Unit.of(preferred).base().equals(unit.base())) {
+      return preferred;
     }
-    if (unit.isKnown() && Unit.of(wanted).isKnown()) {
+    if (unit.isKnown() && Unit.of(preferred).isKnown()) {
       throw FileText.wrong(
           "The column %s is in %s, but its field is in %s. Convert it, or give it another name."
-              .formatted(name, written, wanted));
+              .formatted(name, written, preferred));
     }
     return units.values().stream()
             .anyMatch(other -> other.base().equals(unit.base()) && !other.equals(unit))

@@ -98,7 +98,7 @@ final class FilePoints implements PointSource {
     for (FieldColumn column : fields.values()) {
       String kind = column.describe();
       if (kind != null) {
-        described.merge(column.field.name(), kind, (one, other) -> one + " and " + other);
+        described.merge(column.field.name(), kind, (first, other) -> first + " and " + other);
       }
     }
     if (described.size() > Rule.FIELDS_MAX) {
@@ -161,7 +161,7 @@ final class FilePoints implements PointSource {
     if (row.cells().size() == 2) {
       List<String> pair =
           row.cells().keySet().stream()
-              .sorted(Comparator.comparing(one -> HiddenTags.UNIT.matcher(one).matches()))
+              .sorted(Comparator.comparing(name -> HiddenTags.UNIT.matcher(name).matches()))
               .toList();
       if (HiddenTags.UNIT.matcher(pair.getLast()).matches()
           && !names.isKnown(pair.getLast())
@@ -212,14 +212,14 @@ final class FilePoints implements PointSource {
             || (fields.containsKey("value") && !names.isKnown("value"));
     if (!tagsMeasurement) {
       measurements.forEach(
-          one ->
+          measurement ->
               findings.note(
                   "The name of the measurement, "
-                      + one
+                      + measurement
                       + ", is left out. To keep it, use --tag measurement."));
     }
     Set<Character> marks = new HashSet<>();
-    fields.values().forEach(one -> marks.addAll(one.marks));
+    fields.values().forEach(fieldColumn -> marks.addAll(fieldColumn.marks));
     for (FieldColumn column : fields.values()) {
       column.decide(marks, options.decimalMark());
     }
@@ -235,7 +235,9 @@ final class FilePoints implements PointSource {
               && row.measurement() != null
               && !row.measurement().equals(rule.name())) {
             tags.merge(
-                "measurement", Texts.name(row.measurement()), (own, outer) -> outer + "." + own);
+                "measurement",
+                Texts.name(row.measurement()),
+                (inner, outer) -> outer + "." + inner);
           }
           var points = new Points();
           Map<String, Object> values = new LinkedHashMap<>();

@@ -102,7 +102,8 @@ final class HiddenTags {
               .orElse(null);
       if (best == null
           || differences.keySet().stream()
-              .noneMatch(one -> one.contains(best) && Collections.disjoint(one, tags))) {
+              .noneMatch(
+                  differing -> differing.contains(best) && Collections.disjoint(differing, tags))) {
         break;
       }
       tags.add(best);
@@ -130,7 +131,7 @@ final class HiddenTags {
   /// How many rows have the time of an earlier one, and other values, in spite of these tags.
   long conflicts(Collection<String> tags) {
     return differences.entrySet().stream()
-        .filter(one -> Collections.disjoint(one.getKey(), tags))
+        .filter(entry -> Collections.disjoint(entry.getKey(), tags))
         .mapToLong(Map.Entry::getValue)
         .sum();
   }

@@ -129,7 +129,7 @@ public final class Import {
     }
     Measurement stored =
         history.queries().measurements().stream()
-            .filter(one -> one.name().equalsIgnoreCase(rule.name()))
+            .filter(measurement -> measurement.name().equalsIgnoreCase(rule.name()))
             .findFirst()
             .orElse(null);
     return new FilePoints(file.file(), file.isJson(), rule, stored, options, clock.millis());

@@ -98,7 +98,7 @@ final class InfluxColumns {
     for (String pair : written.split("(?<!\\\\),(?=[^,=]+=)", -1)) {
       List<String> parts =
           Stream.of(pair.split("(?<!\\\\)=", 2))
-              .map(one -> one.replaceAll("\\\\([ ,=])", "$1"))
+              .map(part -> part.replaceAll("\\\\([ ,=])", "$1"))
               .toList();
       if (parts.size() < 2) {
         throw FileText.wrong(

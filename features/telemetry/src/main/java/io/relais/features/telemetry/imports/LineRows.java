@@ -24,7 +24,7 @@ final class LineRows {
             .lines()
             .filter(LineRows::hasPoint)
             .limit(1)
-            .anyMatch(one -> new LinePayload(one, "").isLikely() && LINE.matcher(one).matches());
+            .anyMatch(line -> new LinePayload(line, "").isLikely() && LINE.matcher(line).matches());
   }
 
   private static boolean hasPoint(String line) {

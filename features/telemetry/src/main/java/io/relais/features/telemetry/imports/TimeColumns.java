@@ -68,10 +68,11 @@ final class TimeColumns {
   private final Map<Object, Position> positions = new HashMap<>(); // by series
   private Position latest = new Position(0, 0);
 
-  TimeColumns(Import.Options options, @Nullable ZoneId ofRule, Findings findings, long nowMillis) {
+  TimeColumns(
+      Import.Options options, @Nullable ZoneId ruleZone, Findings findings, long nowMillis) {
     this.options = options;
     this.findings = findings;
-    zone = requireNonNullElse(options.zone(), requireNonNullElse(ofRule, ZoneId.of("UTC")));
+    zone = requireNonNullElse(options.zone(), requireNonNullElse(ruleZone, ZoneId.of("UTC")));
     nowNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis);
   }
 
@@ -107,15 +108,15 @@ final class TimeColumns {
     List<String> named =
         names.stream()
             .filter(this::isTime)
-            .sorted(Comparator.comparingInt(one -> NAMES.indexOf(plain(one))))
+            .sorted(Comparator.comparingInt(column -> NAMES.indexOf(plain(column))))
             .toList();
     List<String> values = names.stream().map(name -> text(cells.get(name))).toList();
     int dateByValue = given == null ? TimeCells.dateIn(values) : -1;
     if (named.isEmpty() && dateByValue < 0) {
       throw FileText.wrong("There is no time column. Give its name with --time-column.");
     }
-    Predicate<String> hasClock = one -> TimeCells.isClock(text(cells.get(one)));
-    Predicate<String> hasDate = one -> TimeCells.isDate(text(cells.get(one)));
+    Predicate<String> hasClock = column -> TimeCells.isClock(text(cells.get(column)));
+    Predicate<String> hasDate = column -> TimeCells.isDate(text(cells.get(column)));
     String first = named.isEmpty() ? names.get(dateByValue) : named.getFirst();
     columns = List.of(first);
     if (given != null && !given.equalsIgnoreCase(first)) {
@@ -127,13 +128,13 @@ final class TimeColumns {
           .ifPresent(date -> columns = List.of(date, first));
     } else if (hasDate.test(first) && !first.equals("time")) {
       Stream.concat(
-              names.stream().filter(one -> HOUR_NAME.matcher(plain(one)).matches()),
+              names.stream().filter(column -> HOUR_NAME.matcher(plain(column)).matches()),
               names.stream()
                   .skip(names.indexOf(first) + 1L)
                   .limit(1)
                   .filter(
-                      one ->
-                          Stream.of(plain(one).split("[ _]", -1))
+                      column ->
+                          Stream.of(plain(column).split("[ _]", -1))
                               .anyMatch(
                                   word ->
                                       HOUR_NAME.matcher(word).matches()
@@ -149,28 +150,30 @@ final class TimeColumns {
                 .formatted(names.get(clock), first));
       }
     }
-    Matcher told =
+    Matcher zoneMatcher =
         ZONE.matcher(
             columns + findings.units.getOrDefault(columns.getLast(), "") + findings.titleZone);
-    if (options.zone() == null && told.find()) {
+    if (options.zone() == null && zoneMatcher.find()) {
       try {
         zone =
             ZoneId.of(
-                "UTC" + requireNonNullElse(told.group(2), "").replaceFirst("^(.)(\\d:)", "$10$2"));
+                "UTC"
+                    + requireNonNullElse(zoneMatcher.group(2), "")
+                        .replaceFirst("^(.)(\\d:)", "$10$2"));
       } catch (DateTimeException e) {
         throw FileText.wrong(
             "The header specifies the time zone "
-                + told.group()
+                + zoneMatcher.group()
                 + ". Set a valid time zone with --time-zone.");
       }
     }
     names.stream()
-        .filter(one -> one.matches("(?i)tz(_\\w+)?|time[_ ]?zone|utc[_ ]?offset"))
+        .filter(column -> column.matches("(?i)tz(_\\w+)?|time[_ ]?zone|utc[_ ]?offset"))
         .forEach(
-            one ->
+            column ->
                 findings.note(
                     "The column "
-                        + one
+                        + column
                         + " does not change the times. If they have no offset, use --time-zone."));
     String format = options.timeFormat();
     if (format != null && columns.size() == 2 && !format.matches(".*[HhKk].*")) {
@@ -248,17 +251,17 @@ final class TimeColumns {
                 : written);
     PayloadTime reader = requireNonNull(times);
     try {
-      Position own = positions.get(series);
-      Position last = own == null ? latest : own;
+      Position seriesPosition = positions.get(series);
+      Position last = seriesPosition == null ? latest : seriesPosition;
       long nanos = reader.nanos(time, nowNanos, last.nanos);
-      if (own != null && Long.signum(nanos - last.nanos) != last.direction) {
+      if (seriesPosition != null && Long.signum(nanos - last.nanos) != last.direction) {
         nanos = reader.nanos(time, nowNanos, nanos + last.direction * TimeUnit.HOURS.toNanos(1));
       }
       nanos += endsDay ? TimeUnit.HOURS.toNanos(1) : 0;
       latest =
           new Position(
               nanos, nanos == last.nanos ? last.direction : Long.signum(nanos - last.nanos));
-      if (own != null || positions.size() < SERIES_MAX) {
+      if (seriesPosition != null || positions.size() < SERIES_MAX) {
         positions.put(series, latest);
       }
       return nanos;

@@ -407,8 +407,8 @@ public final class LineParser {
     }
   }
 
-  private static void require(boolean holds, String reason) throws InvalidLineException {
-    if (!holds) {
+  private static void require(boolean condition, String reason) throws InvalidLineException {
+    if (!condition) {
       throw new InvalidLineException(reason);
     }
   }

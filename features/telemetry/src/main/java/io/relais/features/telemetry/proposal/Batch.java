@@ -48,10 +48,10 @@ final class Batch {
     path = new ReadingPath(steps);
     found =
         samples.stream()
-            .flatMap(sample -> elements(sample).stream().map(each -> new Found(sample, each)))
-            .filter(each -> Trees.isContainer(each.element().values()))
+            .flatMap(sample -> elements(sample).stream().map(element -> new Found(sample, element)))
+            .filter(item -> Trees.isContainer(item.element().values()))
             .toList();
-    parts = found.stream().map(each -> Part.of(each.sample(), each.element().values())).toList();
+    parts = found.stream().map(item -> Part.of(item.sample(), item.element().values())).toList();
   }
 
   /// Each message as one part.
@@ -102,7 +102,7 @@ final class Batch {
 
   /// The elements without the values that they inherit.
   List<Part> ownParts() {
-    return found.stream().map(each -> Part.of(each.sample(), each.own())).toList();
+    return found.stream().map(item -> Part.of(item.sample(), item.own())).toList();
   }
 
   /// The keys that the elements have themselves.
@@ -125,7 +125,7 @@ final class Batch {
     var inner = new ReadingPath(path.steps().subList(steps, depth()));
     return new Batch(samples, path.steps().subList(0, steps), roles)
         .found.stream()
-            .map(each -> Part.of(each.sample(), inner.surroundings(each.own())))
+            .map(item -> Part.of(item.sample(), inner.surroundings(item.own())))
             .toList();
   }
 
@@ -142,10 +142,10 @@ final class Batch {
   }
 
   /// A name for a key field that hides no value.
-  String freeName(String wanted) {
-    String name = wanted;
+  String freeName(String preferred) {
+    String name = preferred;
     for (int number = 2; isTaken(name); number++) {
-      name = wanted + number;
+      name = preferred + number;
     }
     return name;
   }

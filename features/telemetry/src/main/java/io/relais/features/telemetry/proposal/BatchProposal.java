@@ -93,9 +93,9 @@ final class BatchProposal {
     }
     List<Container> elements = new ArrayList<>();
     for (Batch.Found found : outer.found()) {
-      Object own = found.own();
-      if (own != null && Trees.isContainer(own)) {
-        elements.add(new Container(found.sample(), own));
+      Object values = found.own();
+      if (values != null && Trees.isContainer(values)) {
+        elements.add(new Container(found.sample(), values));
       }
     }
     boolean measuresNothing = Part.measured(outer.ownParts()).isEmpty();

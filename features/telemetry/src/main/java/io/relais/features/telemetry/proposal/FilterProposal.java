@@ -95,8 +95,8 @@ final class FilterProposal {
     var parsed = new NamedFilter(filter);
     long fields =
         all.stream()
-            .filter(one -> parsed.matches(one.topic()))
-            .map(one -> parsed.levelsOf(one.topic()).getOrDefault("field", ""))
+            .filter(sample -> parsed.matches(sample.topic()))
+            .map(sample -> parsed.levelsOf(sample.topic()).getOrDefault("field", ""))
             .distinct()
             .count();
     return fields > FIELD_NAMES_MAX ? filter.replace("{field}", "{entity}") : filter;
@@ -125,11 +125,11 @@ final class FilterProposal {
                 || (endsInKind
                     && all.stream()
                         .anyMatch(
-                            one ->
-                                !one.isPlain()
-                                    && agrees(one, at -> at != root)
-                                    && !one.topic().equals(chosen.topic())
-                                    && Trees.members(one.payload().tree())
+                            sample ->
+                                !sample.isPlain()
+                                    && agrees(sample, at -> at != root)
+                                    && !sample.topic().equals(chosen.topic())
+                                    && Trees.members(sample.payload().tree())
                                         .keySet()
                                         .equals(Trees.members(chosen.payload().tree()).keySet()))));
     if (rootIsDevice) {
@@ -138,18 +138,20 @@ final class FilterProposal {
     List<Sample> siblings =
         all.stream()
             .filter(
-                one ->
-                    agrees(one, at -> (at == root && !rootIsDevice) || (endsInKind && at == last))
-                        && chosen.isLike(one))
+                sample ->
+                    agrees(
+                            sample,
+                            at -> (at == root && !rootIsDevice) || (endsInKind && at == last))
+                        && chosen.isLike(sample))
             .toList();
     // More devices will come, so each level that may be a name is a tag, unless that takes in other
     // kinds of payloads.
     boolean isUniform =
         all.stream()
             .allMatch(
-                one ->
-                    chosen.isLike(one)
-                        || !agrees(one, at -> !mayBeName(at) && !names.containsKey(at)));
+                sample ->
+                    chosen.isLike(sample)
+                        || !agrees(sample, at -> !mayBeName(at) && !names.containsKey(at)));
     List<Integer> sources =
         positions()
             .filter(at -> at > root && at != field && !(at == last && endsInKind))
@@ -159,7 +161,7 @@ final class FilterProposal {
     for (int at : positions().toArray()) {
       boolean mayVary = (isUniform && !rootIsDevice && mayBeName(at)) || is(ID, at);
       boolean varies =
-          siblings.stream().anyMatch(one -> !one.levels().get(at).equals(levels.get(at)));
+          siblings.stream().anyMatch(sample -> !sample.levels().get(at).equals(levels.get(at)));
       boolean cannotBeText = levels.get(at).matches("(?s).*[{}\\p{Cc}].*");
       if (!names.containsKey(at)
           && (cannotBeText
@@ -190,17 +192,17 @@ final class FilterProposal {
   private int fieldLevel() {
     int likely = endsInKind && last - root >= 3 ? last - 1 : last;
     // In `battery/soc`, a neighbour like `battery/power` shows that it is the later one.
-    int own = positions().filter(at -> is(QUANTITY, at)).max().orElse(last);
+    int quantityLevel = positions().filter(at -> is(QUANTITY, at)).max().orElse(last);
     return positions()
         .filter(
             at ->
                 is(QUANTITY, at)
-                    || (at > own
+                    || (at > quantityLevel
                         && all.stream()
                             .anyMatch(
-                                one ->
-                                    agrees(one, other -> other != at)
-                                        && QUANTITY.matcher(one.levels().get(at)).matches())))
+                                sample ->
+                                    agrees(sample, other -> other != at)
+                                        && QUANTITY.matcher(sample.levels().get(at)).matches())))
         .max()
         .orElse(is(ID, likely) || levels.get(likely).isEmpty() ? -1 : likely);
   }
@@ -218,7 +220,7 @@ final class FilterProposal {
             levels.get(at).replaceFirst("[-_]?\\d+$", ""), at == 0 ? "" : levels.get(at - 1))
         .map(COLLECTION::matcher)
         .filter(Matcher::matches)
-        .map(told -> told.group(1).toLowerCase(Locale.ROOT))
+        .map(matcher -> matcher.group(1).toLowerCase(Locale.ROOT))
         .findFirst()
         .orElse(otherwise);
   }
@@ -248,7 +250,7 @@ final class FilterProposal {
   static String ruleName(String filter, Collection<String> taken) {
     List<String> words =
         Stream.of(filter.replace("spBv1.0", "sparkplug").replaceFirst("^N/", "victron/").split("/"))
-            .filter(one -> !one.isEmpty() && !one.startsWith("{"))
+            .filter(level -> !level.isEmpty() && !level.startsWith("{"))
             .toList();
     String first = plain(words.isEmpty() ? "" : words.getFirst());
     return taken.contains(first) ? free(plain(String.join("-", words)), taken, "-") : first;

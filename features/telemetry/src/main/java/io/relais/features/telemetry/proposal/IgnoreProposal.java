@@ -129,13 +129,18 @@ final class IgnoreProposal {
         });
     for (String path :
         sizes.keySet().stream()
-            .sorted(Comparator.comparingInt(one -> -sizes.getOrDefault(one, 0)))
+            .sorted(Comparator.comparingInt(objectPath -> -sizes.getOrDefault(objectPath, 0)))
             .limit(ARRAYS_MAX)
             .toList()) {
-      int kept = count(tree) - ignored.stream().mapToInt(one -> count(Trees.at(tree, one))).sum();
-      if (kept > Rule.FIELDS_MAX
+      int remaining =
+          count(tree)
+              - ignored.stream().mapToInt(ignoredPath -> count(Trees.at(tree, ignoredPath))).sum();
+      if (remaining > Rule.FIELDS_MAX
           && ignored.stream()
-              .noneMatch(one -> (path + ".").startsWith(one + ".") || one.startsWith(path + "."))
+              .noneMatch(
+                  ignoredPath ->
+                      (path + ".").startsWith(ignoredPath + ".")
+                          || ignoredPath.startsWith(path + "."))
           && questions.ask(Questions.Kind.IGNORE, path, true)) {
         ignored.add(path);
       }

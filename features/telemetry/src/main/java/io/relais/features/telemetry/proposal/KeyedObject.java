@@ -111,19 +111,20 @@ final class KeyedObject {
       return new Keys(KeyRole.TIME, members.stream().anyMatch(KeyedObject::isArray));
     }
     List<Member> arrays =
-        members.stream().filter(each -> isArray(each) && each.hasReadings()).toList();
+        members.stream().filter(member -> isArray(member) && member.hasReadings()).toList();
     if (distinctKeys(arrays) > 1 && (haveTimes(arrays) || areAlike(arrays))) {
       // Below a device, each array of single values is one of its quantities.
       boolean areQuantities =
           namesDevice
               && arrays.stream()
-                  .allMatch(each -> each.quantities.stream().allMatch(Quality::isValueKey));
+                  .allMatch(member -> member.quantities.stream().allMatch(Quality::isValueKey));
       return new Keys(ask(arrays, !areQuantities, questions) ? KeyRole.DEVICE : KeyRole.NAME, true);
     }
     if (members.isEmpty() || !members.stream().allMatch(Member::hasReadings)) {
       return null;
     }
-    boolean areAddresses = members.stream().allMatch(each -> ADDRESS.matcher(each.key).matches());
+    boolean areAddresses =
+        members.stream().allMatch(member -> ADDRESS.matcher(member.key).matches());
     boolean hasArrays = arrays.size() == members.size();
     if (distinctKeys(members) == 1) {
       boolean mayBeDevice =
@@ -165,22 +166,23 @@ final class KeyedObject {
         .anyMatch(List.class::isInstance);
   }
 
-  private static long distinctKeys(List<Member> some) {
-    return some.stream().map(Member::key).distinct().count();
+  private static long distinctKeys(List<Member> candidates) {
+    return candidates.stream().map(Member::key).distinct().count();
   }
 
-  private static boolean haveTimes(List<Member> some) {
-    return some.stream().allMatch(Member::hasTime);
+  private static boolean haveTimes(List<Member> candidates) {
+    return candidates.stream().allMatch(Member::hasTime);
   }
 
   /// Whether each has a quantity in common with the first.
-  private static boolean areAlike(List<Member> some) {
-    return some.stream()
-        .noneMatch(each -> Collections.disjoint(each.quantities, some.getFirst().quantities));
+  private static boolean areAlike(List<Member> candidates) {
+    return candidates.stream()
+        .noneMatch(
+            member -> Collections.disjoint(member.quantities, candidates.getFirst().quantities));
   }
 
-  private static boolean areComponents(List<Member> some) {
-    return some.stream()
-        .allMatch(each -> each.quantities.stream().anyMatch(COMPONENT.asMatchPredicate()));
+  private static boolean areComponents(List<Member> candidates) {
+    return candidates.stream()
+        .allMatch(member -> member.quantities.stream().anyMatch(COMPONENT.asMatchPredicate()));
   }
 }

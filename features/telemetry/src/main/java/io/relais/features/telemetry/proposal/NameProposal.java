@@ -42,7 +42,7 @@ record NameProposal(String nameField, @Nullable String valueField) {
     if (value == null) {
       return null;
     }
-    List<Part> parts = all.stream().filter(one -> one.values().containsKey(value)).toList();
+    List<Part> parts = all.stream().filter(part -> part.values().containsKey(value)).toList();
     List<String> known = Stream.concat(time.stream(), tags.stream()).toList();
     boolean isAlone = areElements && Part.collisions(parts, known) == 0;
     return Part.usualPaths(parts).stream()
@@ -57,15 +57,16 @@ record NameProposal(String nameField, @Nullable String valueField) {
                         && !TagProposal.isOfDevice(path)))
         .filter(
             path ->
-                parts.stream().allMatch(one -> one.values().get(path) instanceof String)
+                parts.stream().allMatch(part -> part.values().get(path) instanceof String)
                     || belongsTo(path, value))
         .filter(
             path ->
-                parts.stream().map(one -> one.text(path)).distinct().count() <= Rule.FIELDS_MAX / 2)
+                parts.stream().map(part -> part.text(path)).distinct().count()
+                    <= Rule.FIELDS_MAX / 2)
         .filter(
             path ->
                 !TagProposal.isOfMessage(path)
-                    && parts.stream().noneMatch(one -> TagProposal.isUuid(one.text(path))))
+                    && parts.stream().noneMatch(part -> TagProposal.isUuid(part.text(path))))
         .filter(path -> isAlone || Part.varies(parts, path, List.of()))
         .filter(path -> areElements || !path.equalsIgnoreCase("id"))
         .min(

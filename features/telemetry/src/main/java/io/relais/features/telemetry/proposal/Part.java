@@ -67,7 +67,7 @@ record Part(Sample sample, Map<String, Object> values) {
     parts.forEach(
         part -> part.values.keySet().forEach(path -> counts.merge(path, 1, Integer::sum)));
     return counts.entrySet().stream()
-        .filter(one -> 2 * one.getValue() >= parts.size())
+        .filter(entry -> 2 * entry.getValue() >= parts.size())
         .map(Map.Entry::getKey)
         .toList();
   }
@@ -90,8 +90,8 @@ record Part(Sample sample, Map<String, Object> values) {
   /// The paths at which some of these parts have a measured number.
   static List<String> measured(List<Part> parts) {
     return parts.stream()
-        .flatMap(one -> one.values.entrySet().stream())
-        .filter(one -> isNumber(one.getValue()))
+        .flatMap(part -> part.values.entrySet().stream())
+        .filter(entry -> isNumber(entry.getValue()))
         .map(Map.Entry::getKey)
         .distinct()
         .filter(path -> !isBookkeeping(path) && !TimeProposal.hasTimes(parts, path))
@@ -142,7 +142,8 @@ record Part(Sample sample, Map<String, Object> values) {
   static int collisions(List<Part> parts, List<String> paths) {
     IdentityHashMap<Sample, Set<List<String>>> seen = new IdentityHashMap<>();
     parts.forEach(
-        one -> seen.computeIfAbsent(one.sample, unused -> new HashSet<>()).add(one.texts(paths)));
+        part ->
+            seen.computeIfAbsent(part.sample, unused -> new HashSet<>()).add(part.texts(paths)));
     return parts.size() - seen.values().stream().mapToInt(Set::size).sum();
   }
 
@@ -152,8 +153,8 @@ record Part(Sample sample, Map<String, Object> values) {
         .anyMatch(
             all ->
                 all.stream()
-                        .filter(one -> one.values.containsKey(path))
-                        .map(one -> one.text(path))
+                        .filter(part -> part.values.containsKey(path))
+                        .map(part -> part.text(path))
                         .distinct()
                         .count()
                     > 1);
@@ -162,7 +163,7 @@ record Part(Sample sample, Map<String, Object> values) {
   /// The parts by their topic and some tags.
   static Collection<List<Part>> series(List<Part> parts, List<String> tags) {
     return parts.stream()
-        .collect(Collectors.groupingBy(one -> List.of(one.sample.topic(), one.texts(tags))))
+        .collect(Collectors.groupingBy(part -> List.of(part.sample.topic(), part.texts(tags))))
         .values();
   }
 

@@ -32,7 +32,7 @@ final class QualityProposal {
   /// @return entries of `ignore`, like `qc=0`
   static List<String> of(List<Sample> samples, Questions questions) {
     var proposal = new QualityProposal();
-    samples.forEach(one -> proposal.visit(one.payload().tree()));
+    samples.forEach(sample -> proposal.visit(sample.payload().tree()));
     List<String> bad = new ArrayList<>();
     proposal.codes.forEach(
         (key, seen) -> bad(key, seen, questions).forEach(code -> bad.add(key + "=" + code)));
@@ -43,8 +43,8 @@ final class QualityProposal {
     Map<?, ?> members = Trees.members(tree);
     Object value =
         members.entrySet().stream()
-            .filter(one -> Quality.isValueKey(one.getKey().toString()))
-            .<Object>flatMap(one -> Stream.ofNullable(one.getValue()))
+            .filter(entry -> Quality.isValueKey(entry.getKey().toString()))
+            .<Object>flatMap(entry -> Stream.ofNullable(entry.getValue()))
             .findFirst()
             .orElse(null);
     BigDecimal number =

@@ -33,12 +33,12 @@ record ReadingKeys(
   /// The keys that the elements of a batch have themselves. This asks no questions.
   static ReadingKeys ofElements(Batch batch, @Nullable ZoneId local) {
     var unasked = new Questions(Map.of());
-    List<Part> own = batch.ownParts();
+    List<Part> ownParts = batch.ownParts();
     TimeProposal time = TimeProposal.of(batch.parts(), local, true, unasked);
-    if (time != null && !has(own, time.field())) {
-      time = TimeProposal.of(own, local, true, unasked);
+    if (time != null && !has(ownParts, time.field())) {
+      time = TimeProposal.of(ownParts, local, true, unasked);
     }
-    return ofParts(Level.READING, own, time, unasked);
+    return ofParts(Level.READING, ownParts, time, unasked);
   }
 
   private static ReadingKeys ofParts(

@@ -41,7 +41,7 @@ public final class RuleProposal {
       Collection<String> taken,
       Libraries libraries,
       Questions questions) {
-    List<Sample> all = messages.stream().map(one -> Sample.of(one, libraries)).toList();
+    List<Sample> all = messages.stream().map(arrival -> Sample.of(arrival, libraries)).toList();
     List<Sample> ofTenant =
         all.stream()
             .filter(sample -> sample.topic().startsWith(mountPoint))
@@ -49,18 +49,23 @@ public final class RuleProposal {
             .toList();
     String filter = mountPoint + new FilterProposal(ofTenant).filter();
     var parsed = new NamedFilter(filter);
-    List<Sample> matching = all.stream().filter(one -> parsed.matches(one.topic())).toList();
+    List<Sample> matching = all.stream().filter(sample -> parsed.matches(sample.topic())).toList();
     Format format = format(matching);
     List<Sample> read =
         matching.stream()
-            .map(one -> one.format() == format ? one : Sample.as(format, one.arrival(), libraries))
+            .map(
+                sample ->
+                    sample.format() == format
+                        ? sample
+                        : Sample.as(format, sample.arrival(), libraries))
             .toList();
     var proposal =
         new RuleProposal(
             read.stream()
                 .filter(
-                    one ->
-                        Trees.isContainer(one.payload().tree()) && one.payload().readings() == null)
+                    sample ->
+                        Trees.isContainer(sample.payload().tree())
+                            && sample.payload().readings() == null)
                 .toList(),
             local,
             questions);
@@ -79,17 +84,18 @@ public final class RuleProposal {
     Format needed =
         samples.stream()
             .map(Sample::format)
-            .filter(one -> one != Format.AUTO)
+            .filter(candidate -> candidate != Format.AUTO)
             .findFirst()
             .orElse(Format.AUTO);
     long spoiled =
         samples.stream()
             .filter(
-                one ->
-                    one.format() != needed
-                        && one.payload().tree() != null
-                        && !(one.payload().tree() instanceof String)
-                        && !(needed == Format.NESTED_JSON && one.payload().format() == Format.JSON))
+                sample ->
+                    sample.format() != needed
+                        && sample.payload().tree() != null
+                        && !(sample.payload().tree() instanceof String)
+                        && !(needed == Format.NESTED_JSON
+                            && sample.payload().format() == Format.JSON))
             .count();
     return spoiled == 0 || (samples.getFirst().format() == needed && 2 * spoiled < samples.size())
         ? needed

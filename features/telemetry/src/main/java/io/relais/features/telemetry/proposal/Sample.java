@@ -40,8 +40,8 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
   static Sample as(Format format, Arrival arrival, Libraries libraries) {
     try {
       return new Sample(arrival, format, new Decoder(format, libraries).decode(arrival));
-    } catch (Unreadable why) { // the preview of the rule shows it
-      return new Sample(arrival, format, new Decoded(format, null, null, why));
+    } catch (Unreadable problem) { // the preview of the rule shows it
+      return new Sample(arrival, format, new Decoded(format, null, null, problem));
     }
   }
 
@@ -83,8 +83,8 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
     return (Trees.at(pack, "0.n") instanceof String || Trees.at(pack, "0.bn") instanceof String)
         && pack.stream()
             .allMatch(
-                one ->
-                    one instanceof Map<?, ?> map
+                element ->
+                    element instanceof Map<?, ?> map
                         && map.keySet().stream()
                             .allMatch(key -> key.toString().matches("b?[ntuvs]|v[sbd]|ut|bver"))
                         && !(map.get("v") instanceof String));

@@ -117,7 +117,7 @@ final class TagProposal {
       if (DEVICE.matcher(path).matches()) {
         take(
             path,
-            parts.stream().anyMatch(one -> !one.sample().levels().contains(one.text(path))),
+            parts.stream().anyMatch(part -> !part.sample().levels().contains(part.text(path))),
             true);
       } else if ((SOURCE.matcher(path).matches() || (value != null && NameProposal.isNaming(path)))
           && varies(path)) {
@@ -244,8 +244,8 @@ final class TagProposal {
     boolean isWord =
         parts.stream()
                 .allMatch(
-                    one ->
-                        one.values().getOrDefault(path, "") instanceof String text
+                    part ->
+                        part.values().getOrDefault(path, "") instanceof String text
                             && text.length() <= 64
                             && Quantities.guess(text) == null)
             && !TimeProposal.isNamedLikeTime(path);
@@ -316,7 +316,8 @@ final class TagProposal {
 
   private boolean hasFractions(String path) {
     return parts.stream()
-        .anyMatch(one -> one.values().get(path) instanceof Number && one.text(path).contains("."));
+        .anyMatch(
+            part -> part.values().get(path) instanceof Number && part.text(path).contains("."));
   }
 
   /// Whether a value returns after another one, as the name of a device does.
@@ -325,7 +326,7 @@ final class TagProposal {
       Set<String> seen = new HashSet<>();
       String last = "";
       for (String next :
-          series.stream().map(one -> one.text(path)).filter(one -> !one.isEmpty()).toList()) {
+          series.stream().map(part -> part.text(path)).filter(text -> !text.isEmpty()).toList()) {
         if (!seen.add(next) && !next.equals(last)) {
           return true;
         }
@@ -337,14 +338,14 @@ final class TagProposal {
 
   /// Whether each message has its own value, so that no series would continue.
   private boolean isUnique(String path) {
-    return parts.stream().map(one -> one.text(path)).distinct().count() == parts.size()
+    return parts.stream().map(part -> part.text(path)).distinct().count() == parts.size()
         && Part.collisions(parts, List.of()) == 0;
   }
 
   private boolean looksCounted(String path) {
     return isUnique(path)
         && !path.matches("idx|channel")
-        && areCounted(parts.stream().map(one -> one.text(path)).toList());
+        && areCounted(parts.stream().map(part -> part.text(path)).toList());
   }
 
   private static boolean areCounted(List<String> ids) {

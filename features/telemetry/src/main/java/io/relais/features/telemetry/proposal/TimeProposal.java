@@ -50,10 +50,10 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
             .flatMap(path -> Stream.ofNullable(at(path, parts, local, areBuffered)))
             .toList();
     TimeProposal chosen = null;
-    for (TimeProposal one : possible) {
-      boolean moves = Part.varies(parts, one.field, List.of());
-      boolean stands =
-          !moves
+    for (TimeProposal candidate : possible) {
+      boolean varies = Part.varies(parts, candidate.field, List.of());
+      boolean isConstant =
+          !varies
               && Part.series(parts, areBuffered ? labels(parts) : List.of()).stream()
                   .anyMatch(
                       all ->
@@ -62,31 +62,31 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
                                   .distinct()
                                   .count()
                               > 1);
-      boolean isUsual = rank(one.field) < 3;
+      boolean isUsual = rank(candidate.field) < 3;
       if (chosen == null) {
         boolean isStuck =
-            stands
+            isConstant
                 && !areBuffered
                 && new TagProposal(
                         TagProposal.Level.MESSAGE,
                         parts,
-                        List.of(one.field),
+                        List.of(candidate.field),
                         new Questions(Map.of()))
                     .tags()
                     .isEmpty();
         if (questions.decide(
             Questions.Kind.TIME,
-            one.field,
-            !isStuck && (isUsual || (areBuffered && !stands)),
-            isUsual ? !isStuck : stands)) {
-          chosen = one;
+            candidate.field,
+            !isStuck && (isUsual || (areBuffered && !isConstant)),
+            isUsual ? !isStuck : isConstant)) {
+          chosen = candidate;
         }
-      } else if (!stands
+      } else if (!isConstant
           && rank(chosen.field) > 0
-          && !SENDING.matcher(Part.words(one.field)).matches()
-          && !ages(parts, one.field, ZoneOffset.UTC)
+          && !SENDING.matcher(Part.words(candidate.field)).matches()
+          && !ages(parts, candidate.field, ZoneOffset.UTC)
               .equals(ages(parts, chosen.field, ZoneOffset.UTC))) {
-        var unused = questions.ask(Questions.Kind.TIME, one.field, false);
+        var unused = questions.ask(Questions.Kind.TIME, candidate.field, false);
       }
     }
     return chosen;
@@ -153,7 +153,7 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
     }
     if (local != null
         && ages(parts, path, local).stream()
-            .anyMatch(one -> one <= age && (areBuffered || one < LATE_NANOS_MAX))) {
+            .anyMatch(localAge -> localAge <= age && (areBuffered || localAge < LATE_NANOS_MAX))) {
       return new TimeProposal(path, local);
     }
     return areBuffered || age < LATE_NANOS_MAX || age > OFFSET_NANOS_MAX

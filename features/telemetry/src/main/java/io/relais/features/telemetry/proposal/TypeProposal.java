@@ -35,7 +35,7 @@ final class TypeProposal {
               "LOCKED UNLOCKED",
               "wet dry",
               "detected clear")
-          .map(one -> List.of(one.split(" ")))
+          .map(words -> List.of(words.split(" ")))
           .toList();
 
   private TypeProposal() {}
@@ -75,14 +75,14 @@ final class TypeProposal {
     }
     return values.entrySet().stream()
         .map(
-            one ->
+            entry ->
                 mapping(
-                    one.getKey(),
-                    one.getValue(),
-                    alone.contains(one.getKey()),
-                    blank.contains(one.getKey()),
+                    entry.getKey(),
+                    entry.getValue(),
+                    alone.contains(entry.getKey()),
+                    blank.contains(entry.getKey()),
                     questions))
-        .filter(one -> one.type() != Rule.Type.AUTO || !one.map().isEmpty())
+        .filter(field -> field.type() != Rule.Type.AUTO || !field.map().isEmpty())
         .limit(Rule.FIELDS_MAX)
         .toList();
   }
@@ -97,82 +97,84 @@ final class TypeProposal {
 
   private static Rule.Mapping mapping(
       String name, List<Object> values, boolean isAlone, boolean canBeBlank, Questions questions) {
-    List<String> texts =
+    List<String> strings =
         values.stream().filter(String.class::isInstance).map(Object::toString).distinct().toList();
     Map<String, Double> map = new TreeMap<>();
     for (List<String> words : STATES) {
-      if (texts.size() >= (isAlone ? 1 : 2)
-          && texts.stream().allMatch(text -> words.stream().anyMatch(text::equalsIgnoreCase))) {
+      if (strings.size() >= (isAlone ? 1 : 2)
+          && strings.stream().allMatch(text -> words.stream().anyMatch(text::equalsIgnoreCase))) {
         words.forEach(word -> map.put(word, word.equals(words.getFirst()) ? 1.0 : 0.0));
       }
     }
-    Rule.Type type = type(name, values, texts, questions);
+    Rule.Type type = type(name, values, strings, questions);
     boolean lacksNumber =
         canBeBlank
             && type == Rule.Type.AUTO
-            && texts.stream().allMatch(Texts::isQuantity)
+            && strings.stream().allMatch(Texts::isQuantity)
             && values.stream().noneMatch(BigInteger.class::isInstance);
     return new Rule.Mapping(name, name, 1, 0, lacksNumber ? Rule.Type.NUMBER : type, map);
   }
 
   private static Rule.Type type(
-      String name, List<Object> values, List<String> texts, Questions questions) {
-    if (texts.isEmpty()) {
+      String name, List<Object> values, List<String> strings, Questions questions) {
+    if (strings.isEmpty()) {
       return values.stream()
                   .anyMatch(
-                      one ->
-                          one instanceof Long whole
+                      value ->
+                          value instanceof Long whole
                               && Math.abs((double) whole) >= PlainValue.EXACT_MAX)
-              && values.stream().allMatch(one -> one instanceof Long || one instanceof Integer)
+              && values.stream()
+                  .allMatch(value -> value instanceof Long || value instanceof Integer)
           ? Rule.Type.INTEGER
           : Rule.Type.AUTO;
     }
     // Where many things share a field, one ID among them must not make all numbers texts.
     boolean areCodes =
-        texts.stream().allMatch(one -> one.matches("\\p{XDigit}{4,}"))
-            && texts.stream().anyMatch(one -> one.matches("\\d{16,}|.*[A-Fa-f].*"));
+        strings.stream().allMatch(text -> text.matches("\\p{XDigit}{4,}"))
+            && strings.stream().anyMatch(text -> text.matches("\\d{16,}|.*[A-Fa-f].*"));
     boolean areVersions =
-        texts.stream().allMatch(one -> one.matches("v?\\d+\\.[\\d.]+"))
-            && texts.size() <= 5
-            && texts.stream().anyMatch(one -> !Texts.isNumber(one));
+        strings.stream().allMatch(text -> text.matches("v?\\d+\\.[\\d.]+"))
+            && strings.size() <= 5
+            && strings.stream().anyMatch(text -> !Texts.isNumber(text));
     if (ID_NAME.matcher(name).matches() || areCodes || areVersions) {
-      return texts.stream().anyMatch(one -> one.matches("[-+.\\p{XDigit}]+"))
+      return strings.stream().anyMatch(text -> text.matches("[-+.\\p{XDigit}]+"))
           ? Rule.Type.TEXT
           : Rule.Type.AUTO;
     }
     // A meter pads its count with zeros, and so does hexadecimal, to whole bytes.
-    if (texts.stream().allMatch(one -> one.matches("\\p{XDigit}{1,12}"))
-        && texts.stream()
+    if (strings.stream().allMatch(text -> text.matches("\\p{XDigit}{1,12}"))
+        && strings.stream()
             .anyMatch(
-                one ->
-                    one.matches("0\\d+") || (Texts.isNumber(one) && name.matches("(?i).*hex.*")))) {
+                text ->
+                    text.matches("0\\d+")
+                        || (Texts.isNumber(text) && name.matches("(?i).*hex.*")))) {
       boolean isCode =
-          texts.stream().allMatch(one -> one.length() % 2 == 0)
-              || !texts.stream().allMatch(one -> one.matches("\\d+"));
+          strings.stream().allMatch(text -> text.length() % 2 == 0)
+              || !strings.stream().allMatch(text -> text.matches("\\d+"));
       return questions.ask(Questions.Kind.TEXT, name, isCode) ? Rule.Type.TEXT : Rule.Type.NUMBER;
     }
     List<String> numbers =
-        texts.stream()
+        strings.stream()
             .filter(
-                one ->
-                    Quantities.guess(one) != null
-                        && !one.matches(".*,.*,.*|.*\\..*\\..*|\\+\\d{7,}|0\\d{12,}|\\d{12}W"))
+                text ->
+                    Quantities.guess(text) != null
+                        && !text.matches(".*,.*,.*|.*\\..*\\..*|\\+\\d{7,}|0\\d{12,}|\\d{12}W"))
             .toList();
     // 950 W beside 1.2 kW, 1.235 beside 1.234,5 and 70.6 W as a longitude would be wrong numbers.
     boolean isUnclear =
         numbers.stream()
-                    .map(one -> one.replaceAll("[-+−.,'\\d\\h]", ""))
+                    .map(text -> text.replaceAll("[-+−.,'\\d\\h]", ""))
                     .filter(unit -> !unit.isEmpty())
                     .distinct()
                     .count()
                 > 1
-            || (numbers.stream().anyMatch(one -> one.contains(".") && one.contains(","))
+            || (numbers.stream().anyMatch(text -> text.contains(".") && text.contains(","))
                 && numbers.stream()
-                    .anyMatch(one -> one.matches("-?\\d{1,3}[.,]\\d{3}(?![.,\\d]).*")))
+                    .anyMatch(text -> text.matches("-?\\d{1,3}[.,]\\d{3}(?![.,\\d]).*")))
             || (name.matches("(?i)(.*\\.)?(lon|lng|longitude)")
-                && texts.stream().anyMatch(one -> one.endsWith("W")));
+                && strings.stream().anyMatch(text -> text.endsWith("W")));
     return !isUnclear
-            && 2 * numbers.size() >= texts.size()
+            && 2 * numbers.size() >= strings.size()
             && !numbers.stream().allMatch(Texts::isQuantity)
         ? Rule.Type.NUMBER
         : Rule.Type.AUTO;

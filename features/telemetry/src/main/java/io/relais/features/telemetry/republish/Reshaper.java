@@ -132,11 +132,11 @@ public final class Reshaper {
   public void requireNoLoop(Output output, Function<String, @Nullable Reshaper> others)
       throws Unreadable {
     String publisher = requireNonNull(output.message().publisher());
-    int own = publisher.lastIndexOf('/');
-    if (own == PUBLISHER.length() || !takesAllOf(output)) {
+    int lastSlash = publisher.lastIndexOf('/');
+    if (lastSlash == PUBLISHER.length() || !takesAllOf(output)) {
       return;
     }
-    String before = publisher.substring(publisher.lastIndexOf('/', own - 1) + 1, own);
+    String before = publisher.substring(publisher.lastIndexOf('/', lastSlash - 1) + 1, lastSlash);
     Reshaper other = others.apply(before);
     if (other != null && other.takesAllOf(output)) {
       throw new Unreadable(
@@ -199,10 +199,10 @@ public final class Reshaper {
     private void addRow(Row row) throws Unreadable {
       String base = topic(row);
       if (to.split()) {
-        for (Map.Entry<String, Object> one : row.values().entrySet()) {
+        for (Map.Entry<String, Object> entry : row.values().entrySet()) {
           addValue(
-              base + (base.endsWith("/") ? "" : "/") + TopicTemplate.levels(one.getKey()),
-              one.getValue());
+              base + (base.endsWith("/") ? "" : "/") + TopicTemplate.levels(entry.getKey()),
+              entry.getValue());
         }
       } else if (!Trees.isContainer(payload.tree()) && row.values().size() == 1) {
         addValue(base, row.values().values().iterator().next());
@@ -235,13 +235,13 @@ public final class Reshaper {
       if (name.equals("client")) {
         return requireNonNullElse(arrival.message().publisher(), "");
       }
-      Object own =
+      Object rowValue =
           row == null
               ? null
               : row.tags().containsKey(name) ? row.tags().get(name) : row.values().get(name);
       Object tree = payload.tree();
-      return own != null
-          ? Trees.text(own)
+      return rowValue != null
+          ? Trees.text(rowValue)
           : Trees.textAt(
               tree == null || Trees.isContainer(tree) ? tree : Map.of("value", tree), name);
     }
@@ -270,13 +270,13 @@ public final class Reshaper {
         return original.properties();
       }
       Properties all = PacketDecoder.trustedProperties(original.properties());
-      Properties.Builder kept = Properties.builder();
+      Properties.Builder builder = Properties.builder();
       Optional.ofNullable(all.string(Property.RESPONSE_TOPIC))
-          .ifPresent(one -> kept.add(Property.RESPONSE_TOPIC, one));
+          .ifPresent(responseTopic -> builder.add(Property.RESPONSE_TOPIC, responseTopic));
       Optional.ofNullable(all.binary(Property.CORRELATION_DATA))
-          .ifPresent(one -> kept.add(Property.CORRELATION_DATA, one));
-      all.userProperties().forEach(one -> kept.addUser(one.name(), one.value()));
-      return PacketEncoder.properties(kept.build());
+          .ifPresent(correlationData -> builder.add(Property.CORRELATION_DATA, correlationData));
+      all.userProperties().forEach(property -> builder.addUser(property.name(), property.value()));
+      return PacketEncoder.properties(builder.build());
     }
 
     private void add(String name, byte[] body, byte[] content, byte[] properties)

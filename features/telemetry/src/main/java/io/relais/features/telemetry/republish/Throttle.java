@@ -78,14 +78,14 @@ public final class Throttle {
   private boolean hasRoom(long nowMillis) {
     if (topics.size() >= topicsMax && Math.abs(nowMillis - sweptMillis) >= 1_000) {
       sweptMillis = nowMillis;
-      topics.values().removeIf(one -> nowMillis - one.millis >= one.neededMillis);
+      topics.values().removeIf(sent -> nowMillis - sent.millis >= sent.neededMillis);
     }
     return topics.size() < topicsMax;
   }
 
   /// Makes room after a run has ended.
   public void forget(long run) {
-    topics.values().removeIf(one -> one.run == run);
+    topics.values().removeIf(sent -> sent.run == run);
   }
 
   /// How many messages have passed for lack of room. Any thread.
@@ -95,9 +95,9 @@ public final class Throttle {
 
   /// @param below the messages from this offset on were not published after all
   public void settle(long below) {
-    for (Change one : unsettled.reversed()) {
-      if (one.offset >= below) {
-        topics.compute(one.topic, (unused, unused2) -> one.before);
+    for (Change change : unsettled.reversed()) {
+      if (change.offset >= below) {
+        topics.compute(change.topic, (unused, unused2) -> change.before);
       }
     }
     unsettled.clear();

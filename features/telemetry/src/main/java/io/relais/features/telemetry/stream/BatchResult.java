@@ -28,24 +28,26 @@ final class BatchResult implements Sink.Rejections {
   }
 
   @Override
-  public void add(int points, String why) {
+  public void add(int points, String rejectionReason) {
     rejected += points;
-    reason = why;
+    reason = rejectionReason;
   }
 
   @Override
-  public void refuse(Batch.Entry message, String why) {
-    add(1, why);
+  public void refuse(Batch.Entry message, String refusalReason) {
+    add(1, refusalReason);
     refused++;
-    refusals.putIfAbsent(message.offset(), Map.entry(message, why));
+    refusals.putIfAbsent(message.offset(), Map.entry(message, refusalReason));
   }
 
   @Override
-  public void refuse(Point point, String why) {
+  public void refuse(Point point, String refusalReason) {
     if (origins.isEmpty()) {
-      batch.entries().forEach(entry -> entry.points().forEach(one -> origins.put(one, entry)));
+      batch
+          .entries()
+          .forEach(entry -> entry.points().forEach(entryPoint -> origins.put(entryPoint, entry)));
     }
-    refuse(requireNonNull(origins.get(point), "The point is not of this batch"), why);
+    refuse(requireNonNull(origins.get(point), "The point is not of this batch"), refusalReason);
   }
 
   @Nullable String firstRefusal() {
@@ -53,9 +55,9 @@ final class BatchResult implements Sink.Rejections {
   }
 
   void keepIn(Failures failures) {
-    for (var one : refusals.values()) {
-      var message = one.getKey().message();
-      failures.onRefused(message.topic(), message.payload(), one.getValue());
+    for (var refusal : refusals.values()) {
+      var message = refusal.getKey().message();
+      failures.onRefused(message.topic(), message.payload(), refusal.getValue());
     }
   }
 }

@@ -177,8 +177,8 @@ final class Follower implements Worker.Task {
   }
 
   /// Sets the rules. The first call starts the thread.
-  void follow(List<ActiveRule> wanted) {
-    setRules(wanted);
+  void follow(List<ActiveRule> newRules) {
+    setRules(newRules);
     if (!hasStarted) {
       hasStarted = true;
       worker.start();
@@ -186,8 +186,8 @@ final class Follower implements Worker.Task {
     worker.wake();
   }
 
-  void setRules(List<ActiveRule> wanted) {
-    rules = wanted;
+  void setRules(List<ActiveRule> newRules) {
+    rules = newRules;
   }
 
   @Override
@@ -223,11 +223,11 @@ final class Follower implements Worker.Task {
     List<ActiveRule> current = task.isOnDuty.getAsBoolean() ? rules : List.of();
     Set<String> followed = new HashSet<>();
     boolean hasWritten = false;
-    int firsts = 0;
+    int firstBatches = 0;
     List<Place> small = new ArrayList<>();
     schedule.beginTurn();
     for (ActiveRule active : current) {
-      long lookedMillis = clock.millis();
+      long checkedMillis = clock.millis();
       StreamState stream = store.streams().get(active.rule().name());
       StreamState.Position stored = stream == null ? null : stream.followers().get(task.key);
       if (stream == null || stored == null || worker.isStopped()) {
@@ -236,7 +236,7 @@ final class Follower implements Worker.Task {
       followed.add(stream.name());
       Place place = place(active, stream, stored);
       if (place.offset >= stream.next() && store.hasQuorum()) {
-        place.upToMillis = lookedMillis;
+        place.upToMillis = checkedMillis;
       }
       long waiting = place.end - place.offset;
       boolean isDue =
@@ -249,7 +249,7 @@ final class Follower implements Worker.Task {
           && stream.bytes() < PAGE_BYTES / 16
           && !place.triesAlone
           && place.delivery.problem() == null) {
-        if (place.hasAskedSink || firsts++ < FIRST_BATCHES_MAX) {
+        if (place.hasAskedSink || firstBatches++ < FIRST_BATCHES_MAX) {
           small.add(place);
         }
       } else if (isDue) {
@@ -262,7 +262,7 @@ final class Follower implements Worker.Task {
     if (!worker.isStopped() && task.isOnDuty.getAsBoolean()) {
       outage.see(problem());
     }
-    return hasWritten || firsts > FIRST_BATCHES_MAX;
+    return hasWritten || firstBatches > FIRST_BATCHES_MAX;
   }
 
   private void maintain() throws InterruptedException {
@@ -326,7 +326,7 @@ final class Follower implements Worker.Task {
 
   /// @return whether it has tried to write something
   private boolean writePage(Place place) throws InterruptedException {
-    long begun = clock.nanos();
+    long startNanos = clock.nanos();
     boolean hasTried = false;
     place.triesAlone = false;
     while (place.next() instanceof Action.Send send) {
@@ -344,7 +344,7 @@ final class Follower implements Worker.Task {
     }
     place.page.clear();
     if (place.offset >= place.end) {
-      place.dueNanos = begun + task.batchTime.toNanos();
+      place.dueNanos = startNanos + task.batchTime.toNanos();
     }
     return hasTried;
   }
@@ -367,11 +367,11 @@ final class Follower implements Worker.Task {
 
   /// @return whether the sink was ahead
   private boolean skipsStored(Place place) throws IOException {
-    long own = place.hasAskedSink ? 0 : offsetOfSink(place);
-    if (own <= place.offset) {
+    long sinkOffset = place.hasAskedSink ? 0 : offsetOfSink(place);
+    if (sinkOffset <= place.offset) {
       return false;
     }
-    advance(place, own, 0, 0, 0);
+    advance(place, sinkOffset, 0, 0, 0);
     return true;
   }
 
@@ -398,11 +398,11 @@ final class Follower implements Worker.Task {
     return places.values().stream().anyMatch(place -> place.delivery.problem() != null);
   }
 
-  private void skipFirst(Place place, String why) throws InterruptedException {
+  private void skipFirst(Place place, String reason) throws InterruptedException {
     failures.takeSkip();
     if (read(place, place.offset, place.offset + 1)) {
       var message = place.page.remove().message();
-      failures.onSkipped(message.topic(), message.payload(), why);
+      failures.onSkipped(message.topic(), message.payload(), reason);
     }
     advance(place, place.offset + 1, 0, 0, 1);
   }
@@ -410,13 +410,13 @@ final class Follower implements Worker.Task {
   /// After a crash, the history is ahead of its offset in the store. But if it is ahead of the
   /// whole stream, the store comes from a backup, and uses these offsets again for new messages.
   private long offsetOfSink(Place place) throws IOException {
-    long own = sink.offset(place.active.rule().name(), place.stream);
+    long sinkOffset = sink.offset(place.active.rule().name(), place.stream);
     long end = endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE);
     place.hasAskedSink = true;
-    if (own <= end) {
+    if (sinkOffset <= end) {
       endsAtStart.remove(place.stream);
     }
-    return Math.min(own, Math.min(end, place.end));
+    return Math.min(sinkOffset, Math.min(end, place.end));
   }
 
   /// Lets the page begin in a range.
@@ -468,9 +468,9 @@ final class Follower implements Worker.Task {
           points.add(point);
           bytes += bytes(point);
         }
-      } catch (Unreadable why) {
+      } catch (Unreadable problem) {
         unread++;
-        place.active.errors().onUnreadable(last, why);
+        place.active.errors().onUnreadable(last, problem);
       }
     }
     var batch =
@@ -515,7 +515,10 @@ final class Follower implements Worker.Task {
           place.dueNanos = due;
         }
         ((History) sink)
-            .write(group.stream().map(one -> new History.Write(one.batch, one.result)).toList());
+            .write(
+                group.stream()
+                    .map(prepared -> new History.Write(prepared.batch, prepared.result))
+                    .toList());
       } catch (IOException | RuntimeException e) {
         lastError = new LastError(forOperators(e), clock.instant());
         for (Place place : all) {
@@ -524,25 +527,25 @@ final class Follower implements Worker.Task {
         }
         return;
       }
-      for (Prepared one : group) {
-        onAnswer(one.place, written(one));
+      for (Prepared prepared : group) {
+        onAnswer(prepared.place, written(prepared));
       }
     }
   }
 
-  private Attempt write(Prepared one) throws IOException, InterruptedException {
-    if (one.correction == null) {
-      sink.write(one.batch, one.result);
+  private Attempt write(Prepared prepared) throws IOException, InterruptedException {
+    if (prepared.correction == null) {
+      sink.write(prepared.batch, prepared.result);
     } else {
-      one.place.reader.correct(one.correction, one.batch, one.result);
+      prepared.place.reader.correct(prepared.correction, prepared.batch, prepared.result);
     }
-    return written(one);
+    return written(prepared);
   }
 
-  private Attempt written(Prepared one) {
-    Place place = one.place;
-    Batch batch = one.batch;
-    BatchResult result = one.result;
+  private Attempt written(Prepared prepared) {
+    Place place = prepared.place;
+    Batch batch = prepared.batch;
+    BatchResult result = prepared.result;
     endsAtStart.remove(place.stream);
     Runnable commit =
         () -> {
@@ -557,17 +560,17 @@ final class Follower implements Worker.Task {
           advance(
               place,
               batch.nextOffset(),
-              one.unread,
-              Math.max(0, one.points - result.rejected),
+              prepared.unread,
+              Math.max(0, prepared.points - result.rejected),
               result.rejected);
         };
-    return new Attempt(one.send, answer(one.send, result, one.points), commit);
+    return new Attempt(prepared.send, answer(prepared.send, result, prepared.points), commit);
   }
 
   private static Answer answer(Action.Send send, BatchResult result, int points) {
-    String why = result.firstRefusal();
-    if (why != null) {
-      return result.refused < points ? Answer.TAKEN_IN_PART : new Answer.Refused(why);
+    String refusal = result.firstRefusal();
+    if (refusal != null) {
+      return result.refused < points ? Answer.TAKEN_IN_PART : new Answer.Refused(refusal);
     }
     if (points == 0 && send.purpose() == Action.Purpose.PROBE) {
       return new Answer.Refused("An empty batch does not show whether the sink accepts data");

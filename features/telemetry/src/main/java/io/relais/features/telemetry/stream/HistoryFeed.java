@@ -115,10 +115,10 @@ final class HistoryFeed implements Import.Destination {
   }
 
   private void submit(Message entry, Duration timeout) throws IOException, InterruptedException {
-    var answer = new ArrayBlockingQueue<Outcome>(1);
-    lane.submit(new Command.AddToStream(stream().id(), entry), answer::add);
+    var outcomes = new ArrayBlockingQueue<Outcome>(1);
+    lane.submit(new Command.AddToStream(stream().id(), entry), outcomes::add);
     lane.flush();
-    Outcome outcome = answer.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    Outcome outcome = outcomes.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
     if (!new Outcome.Found(true).equals(outcome)) {
       throw new IOException(
           outcome instanceof Outcome.Refused refused
@@ -133,9 +133,9 @@ final class HistoryFeed implements Import.Destination {
     history.schedule.request(stream(), end);
     long deadline = clock.nanos() + TIMEOUT.toNanos();
     while (position().offset() < end) {
-      String why = history.problem();
-      if (why != null || clock.nanos() - deadline > 0) {
-        throw new IOException(requireNonNullElse(why, "the history is far behind"));
+      String problem = history.problem();
+      if (problem != null || clock.nanos() - deadline > 0) {
+        throw new IOException(requireNonNullElse(problem, "the history is far behind"));
       }
       Thread.sleep(POLL);
     }

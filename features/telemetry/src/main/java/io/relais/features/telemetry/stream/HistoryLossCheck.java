@@ -46,12 +46,12 @@ final class HistoryLossCheck {
   }
 
   private void check(StreamState stream, long offset) throws IOException {
-    long own = history.offset(stream.name(), stream.id());
+    long historyOffset = history.offset(stream.name(), stream.id());
     // A new node of a cluster has nothing yet, and copies the history of another node.
-    if (own < offset && (own > 0 || !store.isShared())) {
+    if (historyOffset < offset && (historyOffset > 0 || !store.isShared())) {
       LOG.warn(
           "The history is missing the last {} messages of the rule {}",
-          offset - own,
+          offset - historyOffset,
           stream.name());
       long now = clock.millis();
       history.reportLoss(

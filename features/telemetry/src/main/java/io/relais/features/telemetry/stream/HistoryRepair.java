@@ -87,9 +87,9 @@ final class HistoryRepair {
       return false;
     }
 
-    Coverage own = history.coverage();
+    Coverage local = history.coverage();
     Set<Curves.Gap> gaps =
-        own.parts().values().stream()
+        local.parts().values().stream()
             .flatMap(part -> part.gaps().stream())
             .collect(Collectors.toSet());
     if (!knownGaps.containsAll(gaps)) {
@@ -97,7 +97,7 @@ final class HistoryRepair {
     }
     knownGaps = gaps;
     for (String other : others()) {
-      if (!compared.contains(other) && transfers.isKnownBy(other) && repairsFrom(other, own)) {
+      if (!compared.contains(other) && transfers.isKnownBy(other) && repairsFrom(other, local)) {
         return true;
       }
     }
@@ -111,21 +111,21 @@ final class HistoryRepair {
     return others;
   }
 
-  private boolean repairsFrom(String other, Coverage own) throws InterruptedException {
-    Coverage theirs = ask(other);
-    if (theirs == null) {
+  private boolean repairsFrom(String other, Coverage local) throws InterruptedException {
+    Coverage remote = ask(other);
+    if (remote == null) {
       return false;
     }
-    if (!theirs.includes(own) || own.includes(withoutBacklog(theirs, own))) {
+    if (!remote.includes(local) || local.includes(withoutBacklog(remote, local))) {
       compared.add(other);
       return false;
     }
     long start = clock.nanos();
-    while (theirs != null && !isAsFar(theirs, own)) {
+    while (remote != null && !isAsFar(remote, local)) {
       Thread.sleep(ASKS_EACH);
-      theirs = clock.nanos() - start < CATCHES_UP_MAX.toNanos() ? ask(other) : null;
+      remote = clock.nanos() - start < CATCHES_UP_MAX.toNanos() ? ask(other) : null;
     }
-    if (theirs == null || !copies(other)) {
+    if (remote == null || !copies(other)) {
       looks.endAfter(AFTER_FAILURE);
       return false;
     }
@@ -148,25 +148,26 @@ final class HistoryRepair {
   }
 
   /// Leaves out new measurements whose messages all wait for this node.
-  private Coverage withoutBacklog(Coverage theirs, Coverage own) {
-    Map<String, Coverage.Part> parts = new TreeMap<>(theirs.parts());
+  private Coverage withoutBacklog(Coverage remote, Coverage local) {
+    Map<String, Coverage.Part> parts = new TreeMap<>(remote.parts());
     parts
         .entrySet()
         .removeIf(
-            one ->
-                !own.parts().containsKey(one.getKey())
-                    && !own.parts().isEmpty()
-                    && offsetIn(one.getKey(), one.getValue().stream()) == 0);
+            entry ->
+                !local.parts().containsKey(entry.getKey())
+                    && !local.parts().isEmpty()
+                    && offsetIn(entry.getKey(), entry.getValue().stream()) == 0);
     return new Coverage(parts);
   }
 
   /// Whether the other history has all messages that the streams no longer keep for this one.
-  private boolean isAsFar(Coverage theirs, Coverage own) {
-    for (Map.Entry<String, Coverage.Part> one : theirs.parts().entrySet()) {
-      Coverage.Part part = one.getValue();
-      Coverage.Part here = own.parts().get(one.getKey());
-      long written = here != null && here.stream() == part.stream() ? here.offset() : 0;
-      if (part.offset() < Math.max(written, offsetIn(one.getKey(), part.stream()))) {
+  private boolean isAsFar(Coverage remote, Coverage local) {
+    for (Map.Entry<String, Coverage.Part> entry : remote.parts().entrySet()) {
+      Coverage.Part part = entry.getValue();
+      Coverage.Part localPart = local.parts().get(entry.getKey());
+      long written =
+          localPart != null && localPart.stream() == part.stream() ? localPart.offset() : 0;
+      if (part.offset() < Math.max(written, offsetIn(entry.getKey(), part.stream()))) {
         return false;
       }
     }

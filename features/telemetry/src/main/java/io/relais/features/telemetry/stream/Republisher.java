@@ -115,8 +115,8 @@ final class Republisher implements Sink {
     long from = batch.firstOffset();
     long unread = 0;
     long bytes = 0;
-    for (Batch.Entry one : batch.entries()) {
-      StreamBlock.Entry entry = ((StreamBatch.Recorded) one).stored();
+    for (Batch.Entry batchEntry : batch.entries()) {
+      StreamBlock.Entry entry = ((StreamBatch.Recorded) batchEntry).stored();
       try {
         List<Message> messages = messages(run, entry);
         if (!messages.isEmpty()) {
@@ -127,9 +127,9 @@ final class Republisher implements Sink {
         for (Message message : messages) {
           bytes += message.bytes();
         }
-      } catch (Unreadable why) {
+      } catch (Unreadable failure) {
         unread++;
-        run.active.errors().onUnreadable(entry, why);
+        run.active.errors().onUnreadable(entry, failure);
       }
       if (bytes >= PENDING_BYTES_MAX) {
         submit(run, commands);
@@ -153,15 +153,15 @@ final class Republisher implements Sink {
     long now = store.logTimeMillis();
     long expiresAt = entry.message().expiresAtMillis();
     if (rule.expiry() != null) {
-      long own =
+      long ruleExpiresAt =
           now + rule.expiry().toMillis() - Math.max(0, clock.millis() - entry.arrivalMillis());
-      expiresAt = expiresAt == 0 ? own : Math.min(own, expiresAt);
+      expiresAt = expiresAt == 0 ? ruleExpiresAt : Math.min(ruleExpiresAt, expiresAt);
     }
     List<Message> messages = new ArrayList<>(1);
     for (Reshaper.Output output :
         run.reshaper.reshape(
             Arrival.of(entry, run.stream, store.births()),
-            why -> run.active.errors().onUnreadable(entry, why))) {
+            failure -> run.active.errors().onUnreadable(entry, failure))) {
       run.reshaper.requireNoLoop(
           output, name -> runs.containsKey(name) ? runs.get(name).reshaper : null);
       Message message = output.message().withExpiry(expiresAt);
@@ -176,18 +176,18 @@ final class Republisher implements Sink {
   private void submit(Run run, List<Command.Republish> commands)
       throws IOException, InterruptedException {
     var outcomes = new Outcome[commands.size()];
-    var answered = new CountDownLatch(outcomes.length);
+    var completed = new CountDownLatch(outcomes.length);
     for (int i = 0; i < outcomes.length; i++) {
       int at = i;
       lane.submit(
           commands.get(at),
           outcome -> {
             outcomes[at] = outcome;
-            answered.countDown();
+            completed.countDown();
           });
     }
     lane.flush();
-    answered.await();
+    completed.await();
     for (int i = 0; i < outcomes.length; i++) {
       if (!outcomes[i].equals(new Outcome.Found(true))) {
         throw new IOException(

@@ -58,7 +58,8 @@ final class SeriesGrowth {
         tags.keySet().stream()
             .max(
                 Comparator.comparingLong(
-                    name -> recent.stream().map(one -> one.get(name)).distinct().count()))
+                    name ->
+                        recent.stream().map(seriesTags -> seriesTags.get(name)).distinct().count()))
             .orElse("");
     return new Unreadable(
         Unreadable.Reason.NEW_SERIES,

@@ -28,7 +28,7 @@ public record SinkStatus(
     long lost,
     @Nullable LastError lastError) {
   static SinkStatus of(Follower follower, String type, String address, Streams streams) {
-    List<String> rules = follower.rules().stream().map(one -> one.rule().name()).toList();
+    List<String> rules = follower.rules().stream().map(active -> active.rule().name()).toList();
     long received = 0;
     long written = 0;
     long rejected = 0;

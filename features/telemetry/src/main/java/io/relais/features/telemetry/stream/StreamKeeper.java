@@ -159,7 +159,7 @@ final class StreamKeeper {
         .flatMap(stream -> stream.wanted().keySet().stream())
         .distinct()
         .filter(node -> !members.contains(node))
-        .forEach(gone -> submit(new Command.WantStreams(gone, List.of())));
+        .forEach(removedNode -> submit(new Command.WantStreams(removedNode, List.of())));
     long bytesMax = bytesMax(settings);
     long age = ageMillis(settings);
     long now = store.logTimeMillis();
@@ -167,9 +167,9 @@ final class StreamKeeper {
     if (Math.abs(bytesMax - store.streams().bytesMax()) > bytesMax / 10
         || streams.stream()
             .anyMatch(
-                one ->
-                    one.first() < one.next()
-                        && (one.passed() == one.next() || one.oldestMillis() < oldest))) {
+                stream ->
+                    stream.first() < stream.next()
+                        && (stream.passed() == stream.next() || stream.oldestMillis() < oldest))) {
       submit(new Command.TrimStreams(bytesMax, oldest));
     }
   }
@@ -200,7 +200,7 @@ final class StreamKeeper {
   /// The rules whose backlog has reached half of a limit, or has just lost messages.
   List<Trouble> troubles(TelemetrySettings settings) {
     List<StreamState> streams =
-        store.streams().all().stream().filter(one -> !one.wanted().isEmpty()).toList();
+        store.streams().all().stream().filter(stream -> !stream.wanted().isEmpty()).toList();
     losses.keySet().retainAll(streams.stream().map(StreamState::id).collect(Collectors.toSet()));
     long now = store.logTimeMillis();
     long bytesMax = store.streams().bytesMax();
@@ -217,7 +217,7 @@ final class StreamKeeper {
       if ((loses || percent >= 50) && store.leads()) {
         String slowest =
             stream.followers().entrySet().stream()
-                .filter(one -> one.getValue().offset() == stream.passed())
+                .filter(follower -> follower.getValue().offset() == stream.passed())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.joining(", "));
         found.add(

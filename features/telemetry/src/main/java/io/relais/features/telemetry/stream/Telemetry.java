@@ -171,11 +171,11 @@ public final class Telemetry implements AutoCloseable {
                   settings.sinkTags().getOrDefault(rule.name(), Map.of()),
                   seriesKeys));
     }
-    List<ActiveRule> kept = rulesOf(Rule.HISTORY);
+    List<ActiveRule> historyRules = rulesOf(Rule.HISTORY);
     history.expectSmall(settings.deviceRules());
-    history.change(settings.history(), kept.stream().map(ActiveRule::rule).toList());
+    history.change(settings.history(), historyRules.stream().map(ActiveRule::rule).toList());
     if (history.isUsed() || store.transfers() != null || !historyFollower.rules().isEmpty()) {
-      historyFollower.follow(kept);
+      historyFollower.follow(historyRules);
     }
     watchValues();
     republish();
@@ -193,13 +193,13 @@ public final class Telemetry implements AutoCloseable {
   }
 
   private List<ActiveRule> rulesOf(String sink) {
-    return rules.values().stream().filter(one -> one.rule().to().contains(sink)).toList();
+    return rules.values().stream().filter(active -> active.rule().to().contains(sink)).toList();
   }
 
   private void watchValues() {
     List<ActiveRule> watched =
         rules.values().stream()
-            .filter(one -> !one.rule().alarms().isEmpty() && store.leads())
+            .filter(active -> !active.rule().alarms().isEmpty() && store.leads())
             .toList();
     if (!watched.equals(alarmFollower.rules())) {
       alarms.watch(watched.stream().map(ActiveRule::rule).toList());
@@ -208,11 +208,11 @@ public final class Telemetry implements AutoCloseable {
   }
 
   private void republish() {
-    List<ActiveRule> wanted =
-        rules.values().stream().filter(one -> one.rule().republish() != null).toList();
-    if (!wanted.equals(republisher.rules())) {
-      republisher.follow(wanted);
-      store.streams().whenChanged(wanted.isEmpty() ? () -> {} : republisher::wake);
+    List<ActiveRule> republishingRules =
+        rules.values().stream().filter(active -> active.rule().republish() != null).toList();
+    if (!republishingRules.equals(republisher.rules())) {
+      republisher.follow(republishingRules);
+      store.streams().whenChanged(republishingRules.isEmpty() ? () -> {} : republisher::wake);
     }
   }
 
@@ -292,10 +292,10 @@ public final class Telemetry implements AutoCloseable {
 
   /// Waiting messages belong to the rules as they were when the messages arrived.
   private void flushChangedRules(TelemetrySettings next) {
-    Set<Rule> kept = Set.copyOf(next.rules());
+    Set<Rule> nextRules = Set.copyOf(next.rules());
     flushAll(
         settings.rules().stream()
-                .filter(rule -> !kept.contains(rule))
+                .filter(rule -> !nextRules.contains(rule))
                 .map(Rule::name)
                 .collect(Collectors.toSet())
             ::contains);
@@ -324,7 +324,7 @@ public final class Telemetry implements AutoCloseable {
   /// By name.
   public List<RuleStatus> rules() {
     return rules.values().stream()
-        .map(one -> RuleStatus.of(one, store.streams().get(one.rule().name())))
+        .map(active -> RuleStatus.of(active, store.streams().get(active.rule().name())))
         .toList();
   }
 
@@ -344,8 +344,8 @@ public final class Telemetry implements AutoCloseable {
             "a Sparkplug birth message was not kept, so its device cannot be read; raise -Xmx in"
                 + " RELAIS_JVM_OPTIONS, and then request a rebirth"));
     rules.forEach(
-        (name, one) -> {
-          Map<String, Long> counts = one.errors().counts();
+        (name, active) -> {
+          Map<String, Long> counts = active.errors().counts();
           long count = counts.getOrDefault("too-large", 0L) + counts.getOrDefault("loop", 0L);
           if (count > 0) {
             all.add(
@@ -364,9 +364,10 @@ public final class Telemetry implements AutoCloseable {
   public List<SinkStatus> sinks() {
     List<SinkStatus> all = new ArrayList<>();
     all.add(SinkStatus.of(historyFollower, Rule.HISTORY, historyAddress, store.streams()));
-    for (Running one : sinks.values()) {
-      NamedSink to = one.settings;
-      all.add(SinkStatus.of(one.follower, to.type(), to.destination().address(), store.streams()));
+    for (Running running : sinks.values()) {
+      NamedSink to = running.settings;
+      all.add(
+          SinkStatus.of(running.follower, to.type(), to.destination().address(), store.streams()));
     }
     return all;
   }
@@ -382,7 +383,10 @@ public final class Telemetry implements AutoCloseable {
         throw new IOException(problem);
       }
       return "The history has %d series"
-          .formatted(queries().measurements().stream().mapToInt(one -> one.series().size()).sum());
+          .formatted(
+              queries().measurements().stream()
+                  .mapToInt(measurement -> measurement.series().size())
+                  .sum());
     }
     Running running = sinks.get(sink);
     return running == null ? null : running.settings.destination().test();

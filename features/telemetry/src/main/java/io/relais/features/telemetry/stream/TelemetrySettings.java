@@ -39,8 +39,8 @@ public record TelemetrySettings(
   /// With those rules of devices whose names are free.
   public TelemetrySettings with(List<Rule> ofDevices, Map<String, Map<String, String>> tags) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    rules.forEach(one -> taken.add(one.name()));
-    List<Rule> added = ofDevices.stream().filter(one -> !taken.contains(one.name())).toList();
+    rules.forEach(rule -> taken.add(rule.name()));
+    List<Rule> added = ofDevices.stream().filter(rule -> !taken.contains(rule.name())).toList();
     return new TelemetrySettings(
         Stream.concat(rules.stream(), added.stream()).toList(),
         sinks,

@@ -130,7 +130,9 @@ final class ValueAlarms implements Sink {
     List<Key> keys =
         rules.stream()
             .flatMap(
-                rule -> rule.alarms().stream().map(one -> new Key(rule.name(), rule.filter(), one)))
+                rule ->
+                    rule.alarms().stream()
+                        .map(condition -> new Key(rule.name(), rule.filter(), condition)))
             .toList();
     byRule = keys.stream().distinct().collect(Collectors.groupingBy(Key::rule));
     watches.keySet().retainAll(Set.copyOf(keys));
@@ -361,17 +363,17 @@ final class ValueAlarms implements Sink {
   /// Whether the values are known to be in order. A missing alarm does not prove that, because it
   /// takes its time to come again after a start.
   synchronized boolean isNormal(Trouble.Origin origin) {
-    for (Map.Entry<Key, Watch> one : watches.entrySet()) {
-      if (one.getKey().origin(origin.tags()).equals(origin)) {
-        long now = seenUpToMillis(one.getKey());
-        Duration silence = one.getKey().condition.silence();
-        Map<String, Watched> all = one.getValue().series;
-        Collection<Watched> meant =
+    for (Map.Entry<Key, Watch> entry : watches.entrySet()) {
+      if (entry.getKey().origin(origin.tags()).equals(origin)) {
+        long now = seenUpToMillis(entry.getKey());
+        Duration silence = entry.getKey().condition.silence();
+        Map<String, Watched> all = entry.getValue().series;
+        Collection<Watched> selected =
             origin.tags() == null
                 ? all.values()
                 : Stream.ofNullable(all.get(Series.key(origin.tags()))).toList();
-        return !meant.isEmpty()
-            && meant.stream()
+        return !selected.isEmpty()
+            && selected.stream()
                 .allMatch(
                     series ->
                         silence == null
@@ -430,11 +432,12 @@ final class ValueAlarms implements Sink {
   private static void chooseListed(Collection<Map<String, Watched>> byCondition) {
     long all = byCondition.stream().mapToLong(ValueAlarms::listed).sum();
     for (Map<String, Watched> met : byCondition) {
-      long own = listed(met);
+      long conditionCount = listed(met);
       for (Watched series : met.values()) {
-        if (!series.isListed && (own == 0 || own < LISTED_MAX && all < ALL_LISTED_MAX)) {
+        if (!series.isListed
+            && (conditionCount == 0 || conditionCount < LISTED_MAX && all < ALL_LISTED_MAX)) {
           series.isListed = true;
-          own++;
+          conditionCount++;
           all++;
         }
       }

@@ -39,7 +39,7 @@ class FilePointsTest {
   static Stream<Named<String>> files() throws IOException {
     return Stream.of(Files.readString(Path.of("src/test/resources/imports.txt")).split("=== ", -1))
         .skip(1)
-        .map(one -> Named.of(one.substring(0, one.indexOf('\n')), one));
+        .map(sample -> Named.of(sample.substring(0, sample.indexOf('\n')), sample));
   }
 
   @ParameterizedTest
@@ -90,10 +90,10 @@ class FilePointsTest {
 
   private FilePoints open(byte[] saved, String title) throws IOException {
     String[] option = title.replaceFirst(".*\\| ", "").split("=", 2);
-    Map<String, String> given = option.length == 2 ? Map.of(option[0], option[1]) : Map.of();
+    Map<String, String> options = option.length == 2 ? Map.of(option[0], option[1]) : Map.of();
     String rule =
         "{'filter': '%s', 'tags': ['room'], 'fields': [{'from': 'power', 'unit': 'W'}]}"
-            .formatted(given.getOrDefault("filter", "air"));
+            .formatted(options.getOrDefault("filter", "air"));
     return new FilePoints(
         Files.write(folder.resolve("file"), saved),
         false,
@@ -102,9 +102,9 @@ class FilePointsTest {
         new Import.Options(
             List.of(),
             List.of(),
-            given.get("timeColumn"),
-            Optional.ofNullable(given.get("timeZone")).map(ZoneId::of).orElse(null),
-            given.get("timeFormat"),
+            options.get("timeColumn"),
+            Optional.ofNullable(options.get("timeZone")).map(ZoneId::of).orElse(null),
+            options.get("timeFormat"),
             null,
             false),
         Instant.parse("2027-01-01T00:00:00Z").toEpochMilli());
@@ -116,13 +116,13 @@ class FilePointsTest {
         + point.tags()
         + point.fields().stream()
             .map(
-                one ->
+                field ->
                     " "
-                        + one.name()
+                        + field.name()
                         + "="
-                        + (one.text() == null
-                            ? String.valueOf(one.number())
-                            : "'" + one.text() + "'"))
+                        + (field.text() == null
+                            ? String.valueOf(field.number())
+                            : "'" + field.text() + "'"))
             .collect(Collectors.joining());
   }
 }

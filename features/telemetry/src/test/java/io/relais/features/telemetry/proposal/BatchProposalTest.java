@@ -62,22 +62,22 @@ class BatchProposalTest {
   @ParameterizedTest
   @MethodSource("samples")
   void later_messages_continue_the_same_series(String sample) throws Unreadable {
-    String given = sample.split("--- gives\n", -1)[0];
-    List<Arrival> first = messages(given, START);
-    List<Arrival> later = messages(given, START.plus(Duration.ofHours(1)));
+    String input = sample.split("--- gives\n", -1)[0];
+    List<Arrival> first = messages(input, START);
+    List<Arrival> later = messages(input, START.plus(Duration.ofHours(1)));
 
     Rule rule =
         RuleProposal.of(
-            first, "", null, List.of(), new NoLibraries(), new Questions(answers(given)));
+            first, "", null, List.of(), new NoLibraries(), new Questions(answers(input)));
 
     assertThat(points(rule, later).stream().map(Point::tags))
         .isNotEmpty()
         .hasSameElementsAs(points(rule, first).stream().map(Point::tags).toList());
   }
 
-  private static Map<String, Boolean> answers(String given) {
+  private static Map<String, Boolean> answers(String input) {
     Map<String, Boolean> answers = new HashMap<>();
-    for (String line : linesAfter("answer ", given)) {
+    for (String line : linesAfter("answer ", input)) {
       answers.put(line.substring(0, line.lastIndexOf(' ')), line.endsWith(" yes"));
     }
     return answers;
@@ -90,8 +90,8 @@ class BatchProposalTest {
         .toList();
   }
 
-  private static List<Arrival> messages(String given, Instant start) {
-    return given
+  private static List<Arrival> messages(String input, Instant start) {
+    return input
         .lines()
         .filter(line -> !line.startsWith("answer "))
         .map(

@@ -30,7 +30,7 @@ class ProposalSamplesTest {
   static Stream<Named<JsonNode>> samples() throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/payloads.jsonl")).stream()
         .map(Json.MAPPER::readTree)
-        .map(one -> Named.of(one.get("name").asString(), one));
+        .map(sample -> Named.of(sample.get("name").asString(), sample));
   }
 
   @ParameterizedTest
@@ -39,10 +39,10 @@ class ProposalSamplesTest {
     List<Arrival> messages =
         Stream.concat(Stream.of(sample), sample.path("more").valueStream())
             .map(
-                one ->
+                item ->
                     Arrival.now(
-                        (one.has("topic") ? one : sample).get("topic").asString(),
-                        one.get("payload").asString().getBytes(UTF_8),
+                        (item.has("topic") ? item : sample).get("topic").asString(),
+                        item.get("payload").asString().getBytes(UTF_8),
                         null,
                         _ -> ""))
             .toList();
@@ -52,15 +52,18 @@ class ProposalSamplesTest {
       String id = sample.get("question").asString();
       assertThat(questions.asked()).map(ProposedRule.Question::id).contains(id);
       boolean guess =
-          questions.asked().stream().anyMatch(one -> one.id().equals(id) && one.answer());
+          questions.asked().stream()
+              .anyMatch(question -> question.id().equals(id) && question.answer());
       rule =
           RuleProposal.of(
               messages, "", null, List.of(), new NoLibraries(), new Questions(Map.of(id, !guess)));
     }
 
     List<Point> points = new ArrayList<>();
-    for (Arrival one : messages) {
-      points.addAll(new PointReader(rule).read(one.topic(), one.message().payload(), one.nanos()));
+    for (Arrival message : messages) {
+      points.addAll(
+          new PointReader(rule)
+              .read(message.topic(), message.message().payload(), message.nanos()));
     }
 
     assertThat(points).as("%s", rule).hasSameSizeAs(sample.get("rows"));
@@ -70,7 +73,8 @@ class ProposalSamplesTest {
           .as("%s", row)
           .anyMatch(
               point ->
-                  row.propertyStream().allMatch(one -> has(point, one.getKey(), one.getValue())));
+                  row.propertyStream()
+                      .allMatch(cell -> has(point, cell.getKey(), cell.getValue())));
     }
   }
 
@@ -79,7 +83,7 @@ class ProposalSamplesTest {
       return Instant.parse(value.asString()).equals(Instant.EPOCH.plusNanos(point.timeNanos()));
     }
     return value.isNull()
-        ? point.fields().stream().noneMatch(one -> one.name().equals(column))
+        ? point.fields().stream().noneMatch(field -> field.name().equals(column))
         : point
             .fields()
             .contains(

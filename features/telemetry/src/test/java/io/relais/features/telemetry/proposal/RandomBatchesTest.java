@@ -49,9 +49,10 @@ class RandomBatchesTest {
               messages, "", null, List.of(), new NoLibraries(), new Questions(Map.of()));
 
       List<Point> points = new ArrayList<>();
-      for (Arrival each : messages) {
+      for (Arrival message : messages) {
         points.addAll(
-            new PointReader(rule).read(each.topic(), each.message().payload(), each.nanos()));
+            new PointReader(rule)
+                .read(message.topic(), message.message().payload(), message.nanos()));
       }
       check(batches.stream().flatMap(List::stream).toList(), points, payloads + " " + rule);
     }

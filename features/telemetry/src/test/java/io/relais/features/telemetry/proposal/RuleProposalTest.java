@@ -63,7 +63,7 @@ class RuleProposalTest {
       homie/probe/temperature/degrees                         | 1       | homie/{device}/{node}/{field}
       """)
   void levels_get_names(String topics, String payload, String filter) {
-    assertThat(propose(Stream.of(topics.split(" ")).map(one -> message(one, payload))).filter())
+    assertThat(propose(Stream.of(topics.split(" ")).map(topic -> message(topic, payload))).filter())
         .isEqualTo(filter);
   }
 
@@ -124,8 +124,8 @@ class RuleProposalTest {
   @CsvSource(
       delimiter = '|',
       value = {"950 W | 1.2 kW", "1.234,5 kWh | 1.235 kWh", "1,234 kWh | 1,234.5 kWh"})
-  void texts_that_would_be_wrong_numbers_get_no_type(String one, String other) {
-    assertThat(propose(Stream.of(message("a", one), message("a", other))).fields()).isEmpty();
+  void texts_that_would_be_wrong_numbers_get_no_type(String first, String second) {
+    assertThat(propose(Stream.of(message("a", first), message("a", second))).fields()).isEmpty();
   }
 
   @Test

@@ -140,9 +140,9 @@ class FollowerTest {
 
   private void assertStored(long offset, long written, long rejected) {
     awaitStore();
-    StreamState.Position at =
+    StreamState.Position position =
         requireNonNull(requireNonNull(store.streams().get("r")).followers().get("s"));
-    assertThat(List.of(at.offset(), at.written(), at.rejected()))
+    assertThat(List.of(position.offset(), position.written(), position.rejected()))
         .containsExactly(offset, written, rejected);
   }
 

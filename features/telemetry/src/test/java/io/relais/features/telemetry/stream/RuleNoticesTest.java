@@ -58,6 +58,6 @@ class RuleNoticesTest {
                                 "c" + i % senders,
                                 new TreeMap<>(Map.of("a", "1", "id", "" + i % ids))))))
         .hasSize(notices)
-        .allMatch(one -> one.getMessage().contains("\"id\""));
+        .allMatch(notice -> notice.getMessage().contains("\"id\""));
   }
 }

@@ -48,7 +48,9 @@ class ValueAlarmsTest {
 
   private List<String> after(long minutes) {
     now += minutes * MINUTE;
-    return alarms.troubles().stream().map(one -> one.subject() + ": " + one.message()).toList();
+    return alarms.troubles().stream()
+        .map(trouble -> trouble.subject() + ": " + trouble.message())
+        .toList();
   }
 
   @Test

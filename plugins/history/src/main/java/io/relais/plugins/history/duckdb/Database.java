@@ -170,9 +170,10 @@ public final class Database implements AutoCloseable {
 
   /// The first column of the first row.
   ///
-  /// @param standard for a result without rows, or for NULL
-  public long number(String sql, long standard) throws SQLException {
-    return read(sql, rows -> rows.next() && rows.getObject(1) != null ? rows.getLong(1) : standard);
+  /// @param defaultValue for a result without rows, or for NULL
+  public long number(String sql, long defaultValue) throws SQLException {
+    return read(
+        sql, rows -> rows.next() && rows.getObject(1) != null ? rows.getLong(1) : defaultValue);
   }
 
   /// A statement without values is not prepared, because DuckDB would then plan it twice.

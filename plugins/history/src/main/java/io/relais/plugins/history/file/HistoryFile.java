@@ -329,13 +329,13 @@ public final class HistoryFile implements AutoCloseable {
       if (root == null) {
         throw new IOException("The history is being reopened after a failure; try again");
       }
-      Database own = root.another();
-      try (own) {
-        readers.add(own);
-        own.run("BEGIN TRANSACTION READ ONLY");
-        return work.read(own);
+      Database connection = root.another();
+      try (connection) {
+        readers.add(connection);
+        connection.run("BEGIN TRANSACTION READ ONLY");
+        return work.read(connection);
       } finally {
-        readers.remove(own);
+        readers.remove(connection);
       }
     } finally {
       using.readLock().unlock();

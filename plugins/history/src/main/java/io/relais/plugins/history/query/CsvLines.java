@@ -44,7 +44,7 @@ final class CsvLines {
         quoted(
             database,
             select,
-            columns.stream().filter(one -> one.type().equals("VARCHAR")).toList(),
+            columns.stream().filter(column -> column.type().equals("VARCHAR")).toList(),
             untyped);
     var header = new StringJoiner(",");
     var line = new StringJoiner(", ',', ");
@@ -72,24 +72,24 @@ final class CsvLines {
   }
 
   private static Set<UserSql.Described> quoted(
-      Database database, String select, List<UserSql.Described> texts, Set<String> untyped)
+      Database database, String select, List<UserSql.Described> stringColumns, Set<String> untyped)
       throws SQLException {
     Set<UserSql.Described> found = new HashSet<>();
-    if (!texts.isEmpty()) {
+    if (!stringColumns.isEmpty()) {
       database.each(
-          texts.stream()
+          stringColumns.stream()
               .map(
-                  one ->
+                  column ->
                       "bool_or(regexp_matches(%s, %s))"
                           .formatted(
-                              one.place(),
+                              column.place(),
                               Database.text(
-                                  untyped.contains(one.name()) ? WITH_SPACE : LIKE_NO_TEXT)))
+                                  untyped.contains(column.name()) ? WITH_SPACE : LIKE_NO_TEXT)))
               .collect(Collectors.joining(", ", "SELECT ", " FROM (" + select + ")")),
           row -> {
-            for (int i = 0; i < texts.size(); i++) {
+            for (int i = 0; i < stringColumns.size(); i++) {
               if (row.getBoolean(i + 1)) {
-                found.add(texts.get(i));
+                found.add(stringColumns.get(i));
               }
             }
           });

@@ -196,7 +196,7 @@ public final class DuckQueries implements Queries {
   }
 
   private Export copy(
-      ExecutorService on,
+      ExecutorService executor,
       Work<String> select,
       ExportFormat format,
       CsvLines.TimeFormat times,
@@ -214,7 +214,7 @@ public final class DuckQueries implements Queries {
                     times,
                     untyped(catalog, measurement));
     String options = format.options + (format == ExportFormat.PARQUET ? "" : CsvLines.OPTIONS);
-    return filled(export -> write(on, rows, options, export.file()));
+    return filled(export -> write(executor, rows, options, export.file()));
   }
 
   /// Tags, and numbers that an export of one field has in a column with its texts.
@@ -222,12 +222,12 @@ public final class DuckQueries implements Queries {
   /// @param measurement null: any
   private static Set<String> untyped(Catalog catalog, @Nullable String measurement) {
     return catalog.measurements().stream()
-        .filter(one -> measurement == null || one.name().equalsIgnoreCase(measurement))
-        .flatMap(one -> one.columns().stream())
+        .filter(candidate -> measurement == null || candidate.name().equalsIgnoreCase(measurement))
+        .flatMap(candidate -> candidate.columns().stream())
         .filter(
-            one ->
-                one.kind() == Column.Kind.TAG
-                    || (measurement != null && one.kind() == Column.Kind.NUMBER))
+            column ->
+                column.kind() == Column.Kind.TAG
+                    || (measurement != null && column.kind() == Column.Kind.NUMBER))
         .map(Column::label)
         .collect(Collectors.toSet());
   }
@@ -278,11 +278,11 @@ public final class DuckQueries implements Queries {
     }
   }
 
-  private void write(ExecutorService on, Work<String> select, String options, Path to)
+  private void write(ExecutorService executor, Work<String> select, String options, Path to)
       throws IOException {
     long bytesMax = Math.min(EXPORT_BYTES_MAX, spareBytes.getAsLong() / 2);
     read(
-        on,
+        executor,
         (catalog, database) -> {
           database.run(
               "COPY (%s) TO %s (%s, USE_TMP_FILE false)"
@@ -364,14 +364,14 @@ public final class DuckQueries implements Queries {
 
   /// @param excess says which other limit the work has exceeded; null: none
   private <T> T read(
-      ExecutorService on, Work<T> work, Duration limit, Supplier<@Nullable String> excess)
+      ExecutorService executor, Work<T> work, Duration limit, Supplier<@Nullable String> excess)
       throws IOException {
     requireHistory();
     record Running(Database database, long sinceNanos) {}
     var running = new AtomicReference<@Nullable Running>();
 
     return await(
-        on,
+        executor,
         () -> {
           Catalog catalog = file.catalog();
           return file.read(
@@ -393,14 +393,17 @@ public final class DuckQueries implements Queries {
 
   /// Runs a task, and cancels it again and again while it exceeds a limit.
   private <T> T await(
-      ExecutorService on, Callable<T> task, Supplier<@Nullable String> excess, Runnable cancel)
+      ExecutorService executor,
+      Callable<T> task,
+      Supplier<@Nullable String> excess,
+      Runnable cancel)
       throws IOException {
     String exceeded = null;
     try {
       var taken = new AtomicBoolean();
       long busyNanos = System.nanoTime() + 3 * timeout.get().toNanos();
-      Future<T> answer =
-          on.submit(
+      Future<T> future =
+          executor.submit(
               () -> {
                 if (taken.getAndSet(true)) {
                   throw busy();
@@ -409,7 +412,7 @@ public final class DuckQueries implements Queries {
               });
       while (true) {
         try {
-          T found = answer.get(20, TimeUnit.MILLISECONDS);
+          T found = future.get(20, TimeUnit.MILLISECONDS);
           if (exceeded != null) {
             throw new QueryException(exceeded); // it may have ended early
           }

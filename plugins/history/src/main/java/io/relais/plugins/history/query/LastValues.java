@@ -27,9 +27,9 @@ final class LastValues {
       return scan;
     }
     StoredMeasurement database = DatabaseMeasurement.stored(scan.measurement());
-    List<List<Series>> unanswered = new ArrayList<>(scan.groups());
-    for (int group = 0; group < unanswered.size(); group++) {
-      StoredSeries series = newestSeries(unanswered.get(group), field);
+    List<List<Series>> remainingGroups = new ArrayList<>(scan.groups());
+    for (int group = 0; group < remainingGroups.size(); group++) {
+      StoredSeries series = newestSeries(remainingGroups.get(group), field);
       Series.Value value = series == null ? null : series.latest(field);
       if (series == null
           || value == null
@@ -37,7 +37,7 @@ final class LastValues {
           || !isExact(database, series, field, value)) {
         continue;
       }
-      unanswered.set(group, List.of());
+      remainingGroups.set(group, List.of());
       if (value.timeNanos() >= scan.fromNanos()) {
         @Nullable Object[] values = {
           value.text() == null ? database.typeOf(field).convert(value.number()) : value.text()
@@ -46,7 +46,7 @@ final class LastValues {
         consumer.accept(group, series, value.timeNanos(), values);
       }
     }
-    return scan.withGroups(unanswered);
+    return scan.withGroups(remainingGroups);
   }
 
   /// @return null if there is none, or if several have the newest time

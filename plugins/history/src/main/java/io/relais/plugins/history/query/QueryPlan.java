@@ -67,10 +67,14 @@ final class QueryPlan {
 
   Curves curves() throws SQLException {
     List<StoredSeries> found =
-        matching().filter(one -> one.has(number) || one.has(text)).limit(SERIES_MAX + 1).toList();
+        matching()
+            .filter(series -> series.has(number) || series.has(text))
+            .limit(SERIES_MAX + 1)
+            .toList();
     List<StoredSeries> chosen = found.subList(0, Math.min(SERIES_MAX, found.size()));
     Map<Integer, Curves.Curve> curves = new LinkedHashMap<>();
-    chosen.forEach(one -> curves.put(one.id, new Curves.Curve(one.tags(), new ArrayList<>())));
+    chosen.forEach(
+        series -> curves.put(series.id, new Curves.Curve(series.tags(), new ArrayList<>())));
     String sql =
         "SELECT series, at_nanos // 1000000, number, left(text, %s), %s AS omits FROM (%s) ORDER BY at_nanos, omits DESC LIMIT %s"
             .formatted(

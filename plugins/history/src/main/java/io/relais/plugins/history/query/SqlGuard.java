@@ -115,9 +115,9 @@ final class SqlGuard {
     require(!type.equals("recursive_cte_node"), "Recursive queries are not available here");
   }
 
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new QueryException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new QueryException(message);
     }
   }
 

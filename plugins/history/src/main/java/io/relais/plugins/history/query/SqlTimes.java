@@ -52,8 +52,8 @@ final class SqlTimes {
   String inUtc(String sql, JsonNode parsed) throws SQLException {
     JsonNode before = parsed.deepCopy();
     mend(parsed, false);
-    String mended = parsed.equals(before) ? sql : written(parsed);
-    return dropZones(parsed) && mixesZones(mended) ? written(parsed) : mended;
+    String rewritten = parsed.equals(before) ? sql : written(parsed);
+    return dropZones(parsed) && mixesZones(rewritten) ? written(parsed) : rewritten;
   }
 
   /// @param isTime whether a text in this place is read as a time

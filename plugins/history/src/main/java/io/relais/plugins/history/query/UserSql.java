@@ -59,14 +59,14 @@ final class UserSql {
       throw new QueryException("Write exactly one SELECT statement; SQL cannot change the history");
     }
     new SqlGuard().check(parsed);
-    Set<String> texts =
+    Set<String> stringColumns =
         catalog.measurements().stream()
-            .flatMap(one -> one.columns().stream())
-            .filter(one -> one.kind() != Column.Kind.NUMBER)
-            .map(one -> one.label().toLowerCase(Locale.ROOT))
+            .flatMap(measurement -> measurement.columns().stream())
+            .filter(column -> column.kind() != Column.Kind.NUMBER)
+            .map(column -> column.label().toLowerCase(Locale.ROOT))
             .collect(Collectors.toSet());
     return "SELECT * FROM query("
-        + Database.text(new SqlTimes(database, texts).inUtc(sql, parsed))
+        + Database.text(new SqlTimes(database, stringColumns).inUtc(sql, parsed))
         + ")";
   }
 

@@ -33,9 +33,9 @@ public final class Expiry {
 
   /// The first times that stay.
   private record Cutoff(long points, long summaries) {
-    static Cutoff of(RetentionPolicy keeping, long nowMillis) {
+    static Cutoff of(RetentionPolicy policy, long nowMillis) {
       return new Cutoff(
-          oldest(nowMillis, keeping.pointMillis()), oldest(nowMillis, keeping.summaryMillis()));
+          oldest(nowMillis, policy.pointMillis()), oldest(nowMillis, policy.summaryMillis()));
     }
 
     /// Moves once an hour, or more often if the retention is short.
@@ -83,9 +83,9 @@ public final class Expiry {
   /// Waits for the end of an import of old points. Its later batches would otherwise meet summaries
   /// of its earlier ones, and count as repeats or delete those summaries.
   public void onWriting(List<Row> rows, RetentionClock clock) {
-    RetentionPolicy keeping = retention.current();
-    if (keeping.hasLastingSummaries()) {
-      var expired = new TimeRange(0, Cutoff.of(keeping, clock.millis()).points);
+    RetentionPolicy policy = retention.current();
+    if (policy.hasLastingSummaries()) {
+      var expired = new TimeRange(0, Cutoff.of(policy, clock.millis()).points);
       if (rows.stream().filter(row -> expired.containsNanos(row.point().timeNanos())).count()
           >= IMPORTED_POINTS_MIN) {
         long now = clock.steadyMillis();
@@ -170,21 +170,22 @@ public final class Expiry {
 
   /// Whether [#knownPending] takes this retention into account.
   ///
-  /// @param ofRule null: the measurement has no rule
-  public boolean hasCounted(@Nullable RetentionPolicy ofRule) {
+  /// @param rulePolicy null: the measurement has no rule
+  public boolean hasCounted(@Nullable RetentionPolicy rulePolicy) {
     RetentionPolicy policy = countedRetention;
-    return policy != null && (ofRule == null || ofRule.equals(policy));
+    return policy != null && (rulePolicy == null || rulePolicy.equals(policy));
   }
 
   /// Counts what only a delay keeps, if the cutoffs have moved since the last time.
   public void countPending(RetentionClock clock) throws SQLException {
-    boolean isOfClock = clock.needsConfirmation();
-    Long due = isOfClock ? null : retention.dueMillis();
-    if (isOfClock || due != null) {
+    boolean isClockUnconfirmed = clock.needsConfirmation();
+    Long due = isClockUnconfirmed ? null : retention.dueMillis();
+    if (isClockUnconfirmed || due != null) {
       var delay =
           new Delay(
               Cutoff.of(retention.current(), clock.millis()),
-              Cutoff.of(retention.wanted(), isOfClock ? clock.wallMillis() : clock.millis()),
+              Cutoff.of(
+                  retention.wanted(), isClockUnconfirmed ? clock.wallMillis() : clock.millis()),
               due);
       if (!delay.equals(counted)) {
         counted = delay;
@@ -200,7 +201,7 @@ public final class Expiry {
 
   private @Nullable PendingDeletion count(Delay delay, @Nullable Long dueMillis)
       throws SQLException {
-    Cutoff wanted = delay.wanted;
+    Cutoff wantedCutoff = delay.wanted;
     record Found(long points, long summaries, long fromMillis) {}
     Found found =
         database.read(
@@ -210,9 +211,9 @@ FROM (SELECT true AS is_point, time AS since FROM %s WHERE %s UNION ALL SELECT f
 """
                 .formatted(
                     measurement.points(List.of()),
-                    new TimeRange(delay.current.points, wanted.points).sql(),
+                    new TimeRange(delay.current.points, wantedCutoff.points).sql(),
                     measurement.quarters(),
-                    new TimeRange(delay.current.summaries, wanted.summaries).sql()),
+                    new TimeRange(delay.current.summaries, wantedCutoff.summaries).sql()),
             row ->
                 row.next()
                     ? new Found(row.getLong(1), row.getLong(2), row.getLong(3))
@@ -224,9 +225,9 @@ FROM (SELECT true AS is_point, time AS since FROM %s WHERE %s UNION ALL SELECT f
         measurement.name(),
         found.points,
         found.summaries,
-        found.fromMillis >= wanted.summaries,
+        found.fromMillis >= wantedCutoff.summaries,
         found.fromMillis,
-        found.points > 0 ? wanted.points : wanted.summaries,
+        found.points > 0 ? wantedCutoff.points : wantedCutoff.summaries,
         dueMillis);
   }
 }

@@ -59,15 +59,15 @@ public final class SummaryCache {
 
   /// Call this in the transaction that stores the rows.
   public void onWritten(List<Row> rows) throws SQLException {
-    int spoiled = 0;
+    int invalidated = 0;
     long previousMillis = -1;
     for (Row row : rows) {
       long millis = row.point().timeNanos() / 1_000_000;
-      spoiled += millis != previousMillis && spans.removeBucketAt(millis) ? 1 : 0;
+      invalidated += millis != previousMillis && spans.removeBucketAt(millis) ? 1 : 0;
       previousMillis = millis;
     }
-    newPoints += rows.size() + (long) spoiled * POINTS_PER_SPOILED_BUCKET;
-    if (spoiled > 0) {
+    newPoints += rows.size() + (long) invalidated * POINTS_PER_SPOILED_BUCKET;
+    if (invalidated > 0) {
       spans.write(database, measurement.id);
     }
   }

@@ -32,9 +32,9 @@ public final class CardinalityBudget {
   /// have taken everything. A small one can have less, and its columns do not count.
   public CardinalityBudget lendTo(StoredMeasurement measurement) {
     add(measurement, 1);
-    CardinalityBudget own = withGuaranteedShare(measurement.tables.isShared);
-    own.take(measurement);
-    return own;
+    CardinalityBudget share = withGuaranteedShare(measurement.tables.isShared);
+    share.take(measurement);
+    return share;
   }
 
   /// The room of a measurement that has nothing yet.

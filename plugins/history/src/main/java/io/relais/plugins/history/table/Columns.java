@@ -58,11 +58,12 @@ public final class Columns {
   public Columns(Database database, StoredMeasurement measurement, String stored) {
     this.database = database;
     this.measurement = measurement;
-    for (Stored one : JsonMapper.shared().readValue(stored, Stored[].class)) {
-      remember(new Column(one.slot, one.kind, one.name, one.label));
-      yielding.set(one.slot, Boolean.TRUE.equals(one.yields));
-      integers.set(one.slot, Boolean.TRUE.equals(one.integer));
-      booleans.set(one.slot, Boolean.TRUE.equals(one.bool));
+    for (Stored storedColumn : JsonMapper.shared().readValue(stored, Stored[].class)) {
+      remember(
+          new Column(storedColumn.slot, storedColumn.kind, storedColumn.name, storedColumn.label));
+      yielding.set(storedColumn.slot, Boolean.TRUE.equals(storedColumn.yields));
+      integers.set(storedColumn.slot, Boolean.TRUE.equals(storedColumn.integer));
+      booleans.set(storedColumn.slot, Boolean.TRUE.equals(storedColumn.bool));
     }
     measurement.setColumns(all, this::isInteger, this::isBoolean);
   }
@@ -110,13 +111,13 @@ public final class Columns {
     }
     alter(
         all.subList(before, all.size()),
-        one -> measurement.tables.add(database, one, isInteger(one), isOfDatabase));
-    alter(numeric, one -> booleans.clear(one.slot()));
+        column -> measurement.tables.add(database, column, isInteger(column), isOfDatabase));
+    alter(numeric, column -> booleans.clear(column.slot()));
     alter(
         fractional,
-        one -> {
-          integers.clear(one.slot());
-          measurement.tables.allowFractions(database, one);
+        column -> {
+          integers.clear(column.slot());
+          measurement.tables.allowFractions(database, column);
         });
   }
 
@@ -137,7 +138,7 @@ public final class Columns {
       return null;
     }
     var slots = new BitSet();
-    all.forEach(one -> slots.set(one.slot()));
+    all.forEach(column -> slots.set(column.slot()));
     Column text = named(Column.Kind.TEXT).get(name);
     if (kind == Column.Kind.NUMBER
         && text != null
@@ -169,7 +170,7 @@ public final class Columns {
   private String label(Column.Kind kind, String name) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     taken.add("time");
-    all.forEach(one -> taken.add(one.label()));
+    all.forEach(column -> taken.add(column.label()));
     String label = name;
     for (int i = 1; taken.contains(label); i++) {
       label = name + "_" + kind.name().toLowerCase(Locale.ROOT) + (i == 1 ? "" : "_" + i);
@@ -187,7 +188,7 @@ public final class Columns {
       series.tags().keySet().forEach(tag -> unused.remove(named(Column.Kind.TAG).get(tag)));
     }
     all.removeAll(unused);
-    unused.forEach(one -> named(one.kind()).remove(one.name()));
+    unused.forEach(column -> named(column.kind()).remove(column.name()));
     alter(unused, this::remove);
   }
 
@@ -212,9 +213,9 @@ public final class Columns {
     }
     database.inTransaction(
         () -> {
-          for (Column one : changed) {
-            if (one.kind() != Column.Kind.TAG) {
-              change.apply(one);
+          for (Column column : changed) {
+            if (column.kind() != Column.Kind.TAG) {
+              change.apply(column);
             }
           }
           store();
@@ -229,15 +230,15 @@ public final class Columns {
             .writeValueAsString(
                 all.stream()
                     .map(
-                        one ->
+                        column ->
                             new Stored(
-                                one.slot(),
-                                one.kind(),
-                                one.name(),
-                                one.label(),
-                                yielding.get(one.slot()),
-                                isInteger(one),
-                                isBoolean(one)))
+                                column.slot(),
+                                column.kind(),
+                                column.name(),
+                                column.label(),
+                                yielding.get(column.slot()),
+                                isInteger(column),
+                                isBoolean(column)))
                     .toList()),
         measurement.id);
     database.run(

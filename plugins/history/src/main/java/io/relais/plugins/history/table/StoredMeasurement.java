@@ -71,7 +71,7 @@ public final class StoredMeasurement implements Measurement {
 
   @Override
   public List<Column> columns(Column.Kind kind) {
-    return columns.stream().filter(one -> one.kind() == kind).toList();
+    return columns.stream().filter(column -> column.kind() == kind).toList();
   }
 
   public @Nullable StoredSeries find(String key) {
@@ -94,7 +94,7 @@ public final class StoredMeasurement implements Measurement {
 
   /// In the order of the table.
   public List<Column> fields() {
-    return columns.stream().filter(one -> one.kind() != Column.Kind.TAG).toList();
+    return columns.stream().filter(column -> column.kind() != Column.Kind.TAG).toList();
   }
 
   /// @param kind of a field
@@ -104,8 +104,8 @@ public final class StoredMeasurement implements Measurement {
 
   private static Map<String, Column> byName(List<Column> all, Column.Kind kind) {
     return all.stream()
-        .filter(one -> one.kind() == kind)
-        .collect(Collectors.toMap(Column::name, one -> one));
+        .filter(column -> column.kind() == kind)
+        .collect(Collectors.toMap(Column::name, column -> column));
   }
 
   /// How many columns count in the [CardinalityBudget].
@@ -146,9 +146,11 @@ public final class StoredMeasurement implements Measurement {
       return tables.points();
     }
     return fields.stream()
-        .filter(one -> one.kind() != Column.Kind.TAG)
+        .filter(field -> field.kind() != Column.Kind.TAG)
         .distinct()
-        .map(one -> ", " + tables.column(one, isInteger.test(one)) + " AS " + Columns.sql(one))
+        .map(
+            field ->
+                ", " + tables.column(field, isInteger.test(field)) + " AS " + Columns.sql(field))
         .collect(
             joining(
                 "",
@@ -247,8 +249,8 @@ public final class StoredMeasurement implements Measurement {
   public String select(List<Column> shown, String from) {
     String list =
         shown.stream()
-            .sorted(Comparator.comparing(one -> one.kind() != Column.Kind.TAG))
-            .map(one -> ", " + Columns.labeled(one))
+            .sorted(Comparator.comparing(column -> column.kind() != Column.Kind.TAG))
+            .map(column -> ", " + Columns.labeled(column))
             .collect(Collectors.joining());
     return "SELECT time" + list + " FROM " + from + withTags();
   }
@@ -263,15 +265,15 @@ public final class StoredMeasurement implements Measurement {
   }
 
   /// A condition on the column `series`.
-  public static String isOneOf(Collection<StoredSeries> some) {
-    return "series IN " + ids(some);
+  public static String isOneOf(Collection<StoredSeries> selected) {
+    return "series IN " + ids(selected);
   }
 
-  public static String ids(Collection<StoredSeries> some) {
-    return some.isEmpty()
+  public static String ids(Collection<StoredSeries> selected) {
+    return selected.isEmpty()
         ? "(NULL)"
-        : some.stream()
-            .map(one -> Integer.toString(one.id))
+        : selected.stream()
+            .map(member -> Integer.toString(member.id))
             .collect(Collectors.joining(",", "(", ")"));
   }
 }

@@ -250,13 +250,14 @@ public final class Tables {
 
   /// Gives the latest values of the newest chunks, in rows like those of `relais.latest`.
   ///
-  /// @param one a measurement of these tables
-  public void readLatest(Database database, StoredMeasurement one, Database.RowReader reader)
+  /// @param measurement a measurement of these tables
+  public void readLatest(
+      Database database, StoredMeasurement measurement, Database.RowReader reader)
       throws SQLException {
     List<Slot> read =
         isShared
             ? slots.stream().filter(slot -> slot.type != 'i').toList()
-            : one.fields().stream()
+            : measurement.fields().stream()
                 .filter(field -> !isMapped(field))
                 .map(field -> new Slot(field.kind() == Column.Kind.TEXT ? 't' : 'n', field.slot()))
                 .toList();

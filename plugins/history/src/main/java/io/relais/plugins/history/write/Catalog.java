@@ -122,7 +122,7 @@ public final class Catalog implements AutoCloseable {
       writer
           .measurement
           .fields()
-          .forEach(one -> fields.put(List.of(writer.measurement.id, one.slot()), one));
+          .forEach(field -> fields.put(List.of(writer.measurement.id, field.slot()), field));
     }
     database.each(
         "SELECT measurement, id, tags FROM relais.series",
@@ -158,8 +158,8 @@ public final class Catalog implements AutoCloseable {
   /// Those with points.
   public List<StoredMeasurement> measurements() {
     return writers.values().stream()
-        .map(one -> one.measurement)
-        .filter(one -> !one.series.isEmpty())
+        .map(writer -> writer.measurement)
+        .filter(measurement -> !measurement.series.isEmpty())
         .toList();
   }
 
@@ -192,7 +192,7 @@ public final class Catalog implements AutoCloseable {
       throws SQLException {
     if (!writers.containsKey(name)) {
       IntSummaryStatistics ids =
-          writers.values().stream().mapToInt(one -> one.measurement.id).summaryStatistics();
+          writers.values().stream().mapToInt(writer -> writer.measurement.id).summaryStatistics();
       int id = isSmall ? Math.min(0, ids.getMin()) - 1 : Math.max(0, ids.getMax()) + 1;
       database.inTransaction(
           () -> {

@@ -66,7 +66,7 @@ final class DuplicatePointFilter {
 
   private List<Point.Field> unseen(Moment moment, List<Point.Field> fields) {
     if (byValue) {
-      return fields.stream().filter(one -> isNew(moment, List.of(one))).toList();
+      return fields.stream().filter(field -> isNew(moment, List.of(field))).toList();
     }
     return isNew(moment, fields) ? fields : List.of();
   }

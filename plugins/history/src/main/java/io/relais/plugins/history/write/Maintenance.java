@@ -79,10 +79,10 @@ public final class Maintenance {
   }
 
   private void maintain(
-      Catalog catalog, MeasurementWriter writer, @Nullable RetentionPolicy ofRule, long start)
+      Catalog catalog, MeasurementWriter writer, @Nullable RetentionPolicy rulePolicy, long start)
       throws SQLException {
-    if (ofRule != null) {
-      writer.setRetention(ofRule, clock);
+    if (rulePolicy != null) {
+      writer.setRetention(rulePolicy, clock);
     }
     if (start < pausedUntilMillis.getOrDefault(current, Long.MIN_VALUE)) {
       return;
@@ -95,7 +95,7 @@ public final class Maintenance {
         return;
       }
     }
-    if (ofRule == null && writer.measurement.series.isEmpty()) {
+    if (rulePolicy == null && writer.measurement.series.isEmpty()) {
       catalog.drop(writer.measurement);
     }
   }

@@ -183,27 +183,27 @@ public final class MeasurementWriter {
 
   /// Stores points and offsets. Call it in a transaction.
   static void store(Database database, List<Admitted> all) throws SQLException {
-    for (Admitted one : all) {
-      if (one.replaced != null) {
-        one.replaced.delete();
+    for (Admitted admitted : all) {
+      if (admitted.replaced != null) {
+        admitted.replaced.delete();
       }
     }
     for (var group :
         all.stream()
-            .collect(Collectors.groupingBy(one -> one.writer.measurement.tables))
+            .collect(Collectors.groupingBy(admitted -> admitted.writer.measurement.tables))
             .entrySet()) {
       try (DuckDBAppender to = group.getKey().appender(database)) {
-        for (Admitted one : group.getValue()) {
-          one.writer.appendPoints(to, one.rows);
+        for (Admitted admitted : group.getValue()) {
+          admitted.writer.appendPoints(to, admitted.rows);
         }
         to.flush();
       }
     }
     var progress = new StringJoiner(", ");
-    for (Admitted one : all) {
-      one.writer.appendSeries(one.added);
-      one.writer.cache.onWritten(one.rows);
-      progress.add(one.writer.advance(one));
+    for (Admitted admitted : all) {
+      admitted.writer.appendSeries(admitted.added);
+      admitted.writer.cache.onWritten(admitted.rows);
+      progress.add(admitted.writer.advance(admitted));
     }
     database.run(
         "UPDATE relais.measurements SET stream = s, stream_offset = o, last_millis = l, chunk_rows = r FROM (VALUES "

@@ -59,28 +59,28 @@ final class Arrivals {
     }
     message.queuedNanos = Math.min(message.queuedNanos, now);
     boolean again = counts.merge(name, 1, Integer::sum) > 1;
-    String wrong = "";
+    String problem = "";
     if (!message.topic.startsWith(prefix) || packet.qos() != message.qos) {
-      wrong = "which it did not subscribe to at QoS " + packet.qos();
+      problem = "which it did not subscribe to at QoS " + packet.qos();
     } else if (message.fate == Fate.NEVER) {
-      wrong = "which must never come";
+      problem = "which must never come";
     } else if (now < message.earliestNanos - Message.CLOCK_NANOS) {
-      wrong = "which is not due yet";
+      problem = "which is not due yet";
     } else if (!packet.dup() && message.isOver(to.connectedNanos())) {
-      wrong = "which had expired before it connected";
+      problem = "which had expired before it connected";
     } else if (again && message.qos == 2) {
-      wrong = "a second time";
+      problem = "a second time";
     } else if (!again && !isGroup && message.isOrdered) {
       int last = lastNumbers.merge(message.topic, message.number, Math::max);
       // Of what was sent again, the first copy may have been dropped, or may have expired.
       boolean isFirstCopy =
           message.copies == 1 || dropsBehind > messages.count() && message.expirySeconds == 0;
       if (last > message.number && isFirstCopy && message.sentNanos > sinceNanos) {
-        wrong = "after number " + last;
+        problem = "after number " + last;
       }
     }
-    if (!wrong.isEmpty()) {
-      to.violation("got %s, %s".formatted(message, wrong));
+    if (!problem.isEmpty()) {
+      to.violation("got %s, %s".formatted(message, problem));
     }
   }
 

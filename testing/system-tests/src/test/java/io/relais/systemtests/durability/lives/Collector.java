@@ -71,11 +71,11 @@ final class Collector {
   }
 
   private void connect() {
-    var how = new Connecting(line.version, line.id).sessionExpiry(600);
+    var options = new Connecting(line.version, line.id).sessionExpiry(600);
     if (hasNewSession) {
-      how.resuming();
+      options.resuming();
     }
-    Packet.Connack connack = line.connect(how);
+    Packet.Connack connack = line.connect(options);
     if (connack == null) {
       return;
     }
@@ -84,21 +84,21 @@ final class Collector {
     }
     hasNewSession = true;
     if (!isSubscribed) {
-      Set<String> there = shelf.topics();
-      Packet answer =
+      Set<String> retainedTopics = shelf.topics();
+      Packet response =
           line.ask(
               new Packet.Subscribe(
                   1, Properties.NONE, List.of(MqttSocket.subscription(Shelf.PREFIX + "#", 1))));
-      isSubscribed = answer instanceof Packet.Suback;
+      isSubscribed = response instanceof Packet.Suback;
       if (isSubscribed) {
-        owed.addAll(there);
+        owed.addAll(retainedTopics);
       }
     }
   }
 
   private boolean hear() {
-    boolean hasCome = false;
-    for (Packet packet; (packet = line.poll()) != null; hasCome = true) {
+    boolean received = false;
+    for (Packet packet; (packet = line.poll()) != null; received = true) {
       if (packet instanceof Packet.Publish message && message.qos() == 1) {
         owed.remove(message.topic());
         line.send(new Packet.Puback(message.packetId(), ReasonCode.SUCCESS, Properties.NONE));
@@ -106,7 +106,7 @@ final class Collector {
         line.violation("an unexpected " + packet);
       }
     }
-    return hasCome;
+    return received;
   }
 
   void cut() {

@@ -57,82 +57,83 @@ final class Contenders {
 
   /// Does something.
   void step(Random random) {
-    Contender one = contenders.get(random.nextInt(COUNT));
+    Contender contender = contenders.get(random.nextInt(COUNT));
     int choice = random.nextInt(8);
-    if (choice < 2 || !one.line.isOpen()) {
+    if (choice < 2 || !contender.line.isOpen()) {
       boolean lasting = random.nextBoolean();
-      connect(one, random.nextInt(4) > (lasting ? 1 : 0), lasting);
+      connect(contender, random.nextInt(4) > (lasting ? 1 : 0), lasting);
     } else if (choice == 2) {
-      one.line.leave(Leaving.values()[random.nextInt(3)]);
-      if (one.session != Lasting.STAYS) {
-        mayLose(one);
+      contender.line.leave(Leaving.values()[random.nextInt(3)]);
+      if (contender.session != Lasting.STAYS) {
+        mayLose(contender);
       }
     } else if (choice == 3) {
-      unsubscribe(one);
+      unsubscribe(contender);
     } else {
-      subscribe(one);
+      subscribe(contender);
     }
   }
 
   /// The broker was killed and is there again, without the sessions that ended by that.
   void onRestart() {
-    for (Contender one : contenders) {
-      switch (one.session) {
-        case GOES -> lost(one);
-        case UNSURE -> mayLose(one);
+    for (Contender contender : contenders) {
+      switch (contender.session) {
+        case GOES -> lost(contender);
+        case UNSURE -> mayLose(contender);
         case STAYS -> {}
       }
     }
   }
 
-  private void lost(Contender one) {
-    mayBeFree |= holders.remove(one);
+  private void lost(Contender contender) {
+    mayBeFree |= holders.remove(contender);
   }
 
-  private void mayLose(Contender one) {
-    mayBeFree |= holders.contains(one);
+  private void mayLose(Contender contender) {
+    mayBeFree |= holders.contains(contender);
   }
 
-  private void connect(Contender one, boolean clean, boolean lasting) {
-    var how = new Connecting(one.line.version, one.line.id).sessionExpiry(lasting ? 600 : 0);
+  private void connect(Contender contender, boolean clean, boolean lasting) {
+    var options =
+        new Connecting(contender.line.version, contender.line.id).sessionExpiry(lasting ? 600 : 0);
     if (!clean) {
-      how.resuming();
+      options.resuming();
     }
-    Packet.Connack connack = one.line.connect(how);
+    Packet.Connack connack = contender.line.connect(options);
     if (connack == null) {
-      one.session = Lasting.UNSURE;
-      mayLose(one);
+      contender.session = Lasting.UNSURE;
+      mayLose(contender);
       return;
     }
-    one.session = lasting ? Lasting.STAYS : Lasting.GOES;
+    contender.session = lasting ? Lasting.STAYS : Lasting.GOES;
     if (!connack.sessionPresent()) {
-      lost(one);
+      lost(contender);
     }
   }
 
-  private void subscribe(Contender one) {
-    Packet answer =
-        one.line.ask(
+  private void subscribe(Contender contender) {
+    Packet response =
+        contender.line.ask(
             new Packet.Subscribe(1, Properties.NONE, List.of(MqttSocket.subscription(FILTER, 1))));
-    boolean mayHave = mayBeFree || holders.contains(one);
-    if (!(answer instanceof Packet.Suback suback)) {
+    boolean mayHave = mayBeFree || holders.contains(contender);
+    if (!(response instanceof Packet.Suback suback)) {
       if (mayHave) {
-        holders.add(one);
+        holders.add(contender);
       }
       return;
     }
     boolean isGranted = suback.reasons().equals(List.of(ReasonCode.granted(1)));
-    boolean othersMayHave = holders.stream().anyMatch(other -> other != one);
+    boolean othersMayHave = holders.stream().anyMatch(other -> other != contender);
     if (isGranted ? !mayHave : !othersMayHave) {
-      one.line.violation(
+      contender.line.violation(
           "%s is answered with %s; it is held by %s%s"
               .formatted(FILTER, suback.reasons(), holders, mayBeFree ? " or nobody" : ""));
     }
     if (isGranted) {
       holders.clear();
-      holders.add(one);
+      holders.add(contender);
     } else {
-      holders.remove(one);
+      holders.remove(contender);
     }
     // The broker may notice only now that a connection has ended.
     mayBeFree =
@@ -140,18 +141,19 @@ final class Contenders {
             .anyMatch(holder -> holder.session != Lasting.STAYS && !holder.line.isOpen());
   }
 
-  private void unsubscribe(Contender one) {
-    Packet answer = one.line.ask(new Packet.Unsubscribe(2, Properties.NONE, List.of(FILTER)));
-    if (answer instanceof Packet.Unsuback) {
-      lost(one);
+  private void unsubscribe(Contender contender) {
+    Packet response =
+        contender.line.ask(new Packet.Unsubscribe(2, Properties.NONE, List.of(FILTER)));
+    if (response instanceof Packet.Unsuback) {
+      lost(contender);
     } else {
-      mayLose(one);
+      mayLose(contender);
     }
   }
 
   void cut() {
-    for (Contender one : contenders) {
-      one.line.leave(Leaving.CUT);
+    for (Contender contender : contenders) {
+      contender.line.leave(Leaving.CUT);
     }
   }
 }

@@ -57,12 +57,12 @@ final class Line {
   /// Connects; if it is connected, it takes over from itself.
   ///
   /// @return null if the connection ended before it was accepted
-  Packet.@Nullable Connack connect(Connecting how) {
+  Packet.@Nullable Connack connect(Connecting options) {
     Endpoint before = endpoint;
     Queue<Packet> fresh = new ConcurrentLinkedQueue<>();
     connectedNanos = System.nanoTime();
     Endpoint now = new Endpoint(id, history, node.address(), version, fresh::add);
-    Packet.Connack connack = now.connect(how);
+    Packet.Connack connack = now.connect(options);
     if (before != null && before.isOpen()) {
       before.cut();
     }
@@ -95,14 +95,14 @@ final class Line {
   }
 
   /// @return whether the server closed after a DISCONNECT
-  boolean leave(Leaving how) {
+  boolean leave(Leaving leaving) {
     Endpoint now = endpoint;
     endpoint = null;
     inbox = new ConcurrentLinkedQueue<>();
     if (now == null) {
       return false;
     }
-    switch (how) {
+    switch (leaving) {
       case GOODBYE -> {
         return now.disconnect();
       }
@@ -112,7 +112,7 @@ final class Line {
     return false;
   }
 
-  void violation(String what) {
-    history.violation(id + ": " + what);
+  void violation(String description) {
+    history.violation(id + ": " + description);
   }
 }

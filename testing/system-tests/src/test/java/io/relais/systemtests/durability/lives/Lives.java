@@ -51,11 +51,11 @@ final class Lives implements AutoCloseable {
     }
     int behind = queue - Node.WINDOW_MAX;
     for (int i = 1; i <= 2; i++) {
-      Arrivals own = arrivals("s" + i, "x/", behind);
-      subscribers.add(new Subscriber(line("s" + i, i), "x/#", own, false));
+      Arrivals subscriberArrivals = arrivals("s" + i, "x/", behind);
+      subscribers.add(new Subscriber(line("s" + i, i), "x/#", subscriberArrivals, false));
     }
-    Arrivals ofWills = arrivals("watcher", "w/", behind);
-    subscribers.add(new Subscriber(line("watcher", 2), "w/#", ofWills, true));
+    Arrivals willArrivals = arrivals("watcher", "w/", behind);
+    subscribers.add(new Subscriber(line("watcher", 2), "w/#", willArrivals, true));
     var group = new Arrivals("group", "s/", true, behind - Node.WINDOW_MAX, messages);
     arrivals.add(group);
     for (int i = 1; i <= 2; i++) {
@@ -73,9 +73,9 @@ final class Lives implements AutoCloseable {
   }
 
   private Arrivals arrivals(String name, String prefix, int behind) {
-    var one = new Arrivals(name, prefix, false, behind, messages);
-    arrivals.add(one);
-    return one;
+    var created = new Arrivals(name, prefix, false, behind, messages);
+    arrivals.add(created);
+    return created;
   }
 
   History history() {
@@ -97,8 +97,8 @@ final class Lives implements AutoCloseable {
     if (early) {
       node.doom(death, random.nextInt(30));
     }
-    boolean begun = node.start(random.nextInt(4) == 0 ? "n2" : "n1");
-    if (begun) {
+    boolean started = node.start(random.nextInt(4) == 0 ? "n2" : "n1");
+    if (started) {
       if (lives == 1) {
         shelf.begin();
       } else {
@@ -168,7 +168,7 @@ final class Lives implements AutoCloseable {
     history.note("everybody takes in what has come");
     node.fill(false);
     long began = System.nanoTime();
-    long heard = began;
+    long lastReceivedNanos = began;
     while (node.isAlive()) {
       boolean isAcknowledged = true;
       for (Publisher publisher : publishers) {
@@ -181,22 +181,23 @@ final class Lives implements AutoCloseable {
       visitors.forEach(Visitor::confirm);
       long now = System.nanoTime();
       if (!isQuiet) {
-        heard = now;
+        lastReceivedNanos = now;
         continue;
       }
       long due = all ? messages.lastDueNanos() : began;
       boolean isComplete =
           collector.owed().isEmpty()
-              && arrivals.stream().allMatch(one -> one.missing(due).isEmpty());
+              && arrivals.stream().allMatch(tracker -> tracker.missing(due).isEmpty());
       if (isAcknowledged && isComplete && now >= due) {
         if (all) {
           messages.close();
         }
         return;
       }
-      if (now > Math.max(heard, due) + TIMEOUT.toNanos()) {
-        publishers.forEach(one -> missing(one + " has no ack for ", one.inFlight()));
-        arrivals.forEach(one -> missing(one + " did not get ", one.missing(due)));
+      if (now > Math.max(lastReceivedNanos, due) + TIMEOUT.toNanos()) {
+        publishers.forEach(
+            publisher -> missing(publisher + " has no ack for ", publisher.inFlight()));
+        arrivals.forEach(tracker -> missing(tracker + " did not get ", tracker.missing(due)));
         if (!collector.owed().isEmpty()) {
           history.violation(
               "the collector did not get the retained messages of " + collector.owed());
@@ -207,8 +208,8 @@ final class Lives implements AutoCloseable {
     }
   }
 
-  private void missing(String what, List<Message> messages) {
-    messages.forEach(message -> history.violation(what + message));
+  private void missing(String prefix, List<Message> messages) {
+    messages.forEach(message -> history.violation(prefix + message));
   }
 
   @Override

@@ -33,8 +33,8 @@ class LivesTest {
     long begin = System.nanoTime();
     int left = ROUNDS;
     for (long seed = SEED; left > 0 && isTime(begin); seed++) {
-      Path own = Files.createDirectory(home.resolve("seed" + seed));
-      try (var lives = new Lives(own, seed)) {
+      Path directory = Files.createDirectory(home.resolve("seed" + seed));
+      try (var lives = new Lives(directory, seed)) {
         System.out.println("short lives, seed " + seed);
         for (int i = 0; i < LIVES_MAX && left > 0 && isTime(begin); i++, left--) {
           lives.live();

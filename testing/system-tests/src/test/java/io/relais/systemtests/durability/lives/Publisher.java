@@ -62,14 +62,14 @@ final class Publisher {
   }
 
   private void connect() {
-    Connecting how = new Connecting(line.version, line.id);
+    Connecting options = new Connecting(line.version, line.id);
     if (wantsNewSession) {
       inFlight.clear(); // they come or not
-      how.sessionExpiry(600);
+      options.sessionExpiry(600);
     } else {
-      how.persistent();
+      options.persistent();
     }
-    Packet.Connack connack = line.connect(how);
+    Packet.Connack connack = line.connect(options);
     if (connack == null) {
       return;
     }

@@ -51,8 +51,8 @@ final class Rules {
   }
 
   /// What has held all the time since this version.
-  State since(int then) {
-    return then == version ? state : State.UNSURE;
+  State since(int oldVersion) {
+    return oldVersion == version ? state : State.UNSURE;
   }
 
   void change(boolean open) {
@@ -75,8 +75,8 @@ final class Rules {
     String known = key;
     if (known == null) {
       api.signIn("admin", PASSWORD);
-      var wanted = new Key(null, "lives", Role.ADMINISTRATOR, null, null, null, null);
-      known = String.valueOf(api.call("POST", "/api/v1/keys", wanted, Key.class).key());
+      var request = new Key(null, "lives", Role.ADMINISTRATOR, null, null, null, null);
+      known = String.valueOf(api.call("POST", "/api/v1/keys", request, Key.class).key());
       key = known;
     }
     return known;

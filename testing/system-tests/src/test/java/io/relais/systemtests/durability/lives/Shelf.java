@@ -81,11 +81,11 @@ final class Shelf {
     found.keySet().forEach(topic -> topics.computeIfAbsent(topic, _ -> new Candidates()));
     topics.forEach(
         (topic, candidates) -> {
-          byte[] there = found.getOrDefault(topic, NOTHING);
-          if (!candidates.allow(there, began)) {
+          byte[] actual = found.getOrDefault(topic, NOTHING);
+          if (!candidates.allow(actual, began)) {
             line.violation(
                 "on %s lies [%s], expected one of %s"
-                    .formatted(topic, Message.name(there), candidates));
+                    .formatted(topic, Message.name(actual), candidates));
           }
         });
   }
@@ -135,18 +135,18 @@ final class Shelf {
     private boolean areLasting() {
       return !mayBeEmpty
           && payloads.entrySet().stream()
-              .noneMatch(one -> one.getKey().expirySeconds > 0 || one.getValue().length == 0);
+              .noneMatch(entry -> entry.getKey().expirySeconds > 0 || entry.getValue().length == 0);
     }
 
-    private boolean allow(byte[] there, long nanos) {
-      if (there.length == 0 && mayBeEmpty) {
+    private boolean allow(byte[] actual, long nanos) {
+      if (actual.length == 0 && mayBeEmpty) {
         return true;
       }
       return payloads.entrySet().stream()
           .anyMatch(
               candidate ->
-                  there.length == 0 && candidate.getKey().mayBeOver(System.nanoTime())
-                      || Arrays.equals(there, candidate.getValue())
+                  actual.length == 0 && candidate.getKey().mayBeOver(System.nanoTime())
+                      || Arrays.equals(actual, candidate.getValue())
                           && !candidate.getKey().isOver(nanos));
     }
 

@@ -42,12 +42,12 @@ final class Subscriber {
   private boolean wantsNewSession;
   private boolean isSubscribed;
 
-  /// @param isFaithful never gives up its session
-  Subscriber(Line line, String filter, Arrivals arrivals, boolean isFaithful) {
+  /// @param keepsSession never gives up its session
+  Subscriber(Line line, String filter, Arrivals arrivals, boolean keepsSession) {
     this.line = line;
     this.filter = filter;
     this.arrivals = arrivals;
-    this.isFaithful = isFaithful;
+    this.isFaithful = keepsSession;
   }
 
   /// Does something.
@@ -75,28 +75,28 @@ final class Subscriber {
     if (!line.isOpen() || !isSubscribed) {
       connect(Node.WINDOW_MAX);
     }
-    boolean hasCome = hear(Integer.MAX_VALUE);
+    boolean received = hear(Integer.MAX_VALUE);
     acknowledge(Integer.MAX_VALUE);
-    return hasCome;
+    return received;
   }
 
   private void connect(int receiveMaximum) {
-    var how = new Connecting(line.version, line.id);
+    var options = new Connecting(line.version, line.id);
     if (wantsNewSession) {
       arrivals.forget();
       isSubscribed = false;
       unreleased.clear();
-      how.sessionExpiry(600);
+      options.sessionExpiry(600);
     } else {
-      how.persistent();
+      options.persistent();
     }
     if (line.version.isV5()) {
-      how.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
+      options.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
       window = receiveMaximum;
     }
     inFlight.clear();
     unsent.clear();
-    Packet.Connack connack = line.connect(how);
+    Packet.Connack connack = line.connect(options);
     if (connack == null) {
       return;
     }
@@ -113,10 +113,10 @@ final class Subscriber {
   }
 
   private void subscribe() {
-    Packet answer =
+    Packet response =
         line.ask(
             new Packet.Subscribe(1, Properties.NONE, List.of(MqttSocket.subscription(filter, 2))));
-    if (answer instanceof Packet.Suback suback) {
+    if (response instanceof Packet.Suback suback) {
       if (!suback.reasons().equals(List.of(ReasonCode.granted(2)))) {
         line.violation("an unexpected " + suback);
       }
@@ -126,8 +126,8 @@ final class Subscriber {
   }
 
   /// @return whether something has come
-  private boolean hear(int most) {
-    for (int i = 0; i < most; i++) {
+  private boolean hear(int maxPackets) {
+    for (int i = 0; i < maxPackets; i++) {
       switch (line.poll()) {
         case null -> {
           return i > 0;
@@ -144,7 +144,7 @@ final class Subscriber {
         line.violation("%s are in flight, the window is %d".formatted(inFlight, window));
       }
     }
-    return most > 0;
+    return maxPackets > 0;
   }
 
   private void onMessage(Packet.Publish message) {
@@ -170,8 +170,8 @@ final class Subscriber {
             : new Packet.Puback(packetId, ReasonCode.SUCCESS, Properties.NONE));
   }
 
-  private void acknowledge(int most) {
-    for (int i = 0; i < most && !unsent.isEmpty(); i++) {
+  private void acknowledge(int maxAcks) {
+    for (int i = 0; i < maxAcks && !unsent.isEmpty(); i++) {
       Packet ack = unsent.removeFirst();
       switch (ack) {
         case Packet.Puback(int packetId, ReasonCode _, Properties _) -> inFlight.remove(packetId);

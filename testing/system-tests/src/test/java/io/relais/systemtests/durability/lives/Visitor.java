@@ -85,10 +85,10 @@ final class Visitor {
       will.dueNanos = now + Math.max(GRACE_NANOS, delayNanos);
     }
 
-    private void sayGoodbye(boolean isHeard) {
+    private void sayGoodbye(boolean serverClosed) {
       end();
       will.fate = Fate.MAY; // DISCONNECT has no ack
-      goodbyeNanos = isHeard ? System.nanoTime() : 0;
+      goodbyeNanos = serverClosed ? System.nanoTime() : 0;
     }
   }
 
@@ -109,7 +109,7 @@ final class Visitor {
 
   /// The broker was killed and is there again: it counts from now on what it had not begun to.
   void onRestart() {
-    abandoned.removeIf(one -> one.will.hasArrived());
+    abandoned.removeIf(oldVisit -> oldVisit.will.hasArrived());
     abandoned.forEach(Visit::onRestart);
     if (visit != null) {
       visit.onRestart();
@@ -139,10 +139,10 @@ final class Visitor {
     confirm();
   }
 
-  private void leave(Visit last, Leaving how) {
-    boolean isHeard = line.leave(how);
-    if (how == Leaving.GOODBYE) {
-      last.sayGoodbye(isHeard);
+  private void leave(Visit last, Leaving leaving) {
+    boolean serverClosed = line.leave(leaving);
+    if (leaving == Leaving.GOODBYE) {
+      last.sayGoodbye(serverClosed);
     } else {
       last.end();
     }
@@ -167,15 +167,15 @@ final class Visitor {
         new Visit(
             will, DELAYS[random.nextInt(DELAYS.length)], EXPIRIES[random.nextInt(EXPIRIES.length)]);
     boolean clean = random.nextInt(4) == 0;
-    Connecting how = new Connecting(line.version, line.id).will(will(next));
-    how.sessionExpiry(TimeUnit.NANOSECONDS.toSeconds(next.expiryNanos));
+    Connecting options = new Connecting(line.version, line.id).will(will(next));
+    options.sessionExpiry(TimeUnit.NANOSECONDS.toSeconds(next.expiryNanos));
     if (!clean) {
-      how.resuming();
+      options.resuming();
     }
     messages.add(will);
     will.sent();
     will.earliestNanos = Message.NOT_YET; // as long as the connection stands
-    Packet.Connack connack = line.connect(how);
+    Packet.Connack connack = line.connect(options);
     next.isAccepted = connack != null;
     visit = next;
     if (last != null) {
